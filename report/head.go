@@ -41,7 +41,7 @@ func (r *Report) entries() (all []entry) {
 			all = append(all, entry{Sentence: s})
 		}
 	}
-	accidents, others := r.incidents()
+	accidents, others, _ := r.incidents()
 	all = accidents
 	head := r.Story.Head()
 	isCause := func(s story.Sentence) bool { return s.Next != "" }

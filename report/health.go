@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,7 +63,14 @@ func (w *writer) members(h *health.Health) {
 	}
 	var text strings.Builder
 	columns := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(columns, "  member\trole\t%s\tposition\tdatabase\tstate\tnote\n", h.Groups[0].Words.Term)
+	showsAddresses := slices.ContainsFunc(rows, func(m health.Row) bool { return !strings.Contains(m.Name, m.Address) })
+	withAddress := func(name, address string) string {
+		if !showsAddresses {
+			return name
+		}
+		return name + "\t" + cmp.Or(address, "-")
+	}
+	fmt.Fprintf(columns, "  %s\trole\t%s\tposition\tdatabase\tstate\tnote\n", withAddress("member", "address"), h.Groups[0].Words.Term)
 	for _, m := range rows {
 		mark, name := " ", m.Name
 		if m.Differs {
@@ -71,7 +79,7 @@ func (w *writer) members(h *health.Health) {
 		if rows[0].Group != rows[len(rows)-1].Group {
 			name += " in " + m.Group
 		}
-		fmt.Fprintf(columns, "%s %s\t%s\t%s\t%s\t%s\t%s\t%s\n", mark, Plain(name), m.Role, known(m.Term, prose.Thousands(m.Term)),
+		fmt.Fprintf(columns, "%s %s\t%s\t%s\t%s\t%s\t%s\t%s\n", mark, withAddress(Plain(name), Plain(m.Address)), m.Role, known(m.Term, prose.Thousands(m.Term)),
 			known(m.Position, prose.Thousands(m.Position)), known(m.Size, humanize.Bytes(m.Size)), m.Condition, Plain(m.Note()))
 	}
 	_ = columns.Flush() // a builder cannot fail
@@ -116,6 +124,7 @@ type quorumDocument struct {
 
 type voterDocument struct {
 	Name     string `json:"name"`
+	Address  string `json:"address,omitempty"`
 	Group    string `json:"group,omitempty"`
 	Role     string `json:"role"`
 	State    string `json:"state"`
@@ -144,7 +153,7 @@ func (r *Report) quorumDocument() *quorumDocument {
 		if m.Line != 0 && r.Place != nil {
 			m.At = r.Place(m.Line).String()
 		}
-		d.Members = append(d.Members, voterDocument{m.Name, m.Group, m.Role, m.Condition.String(), m.Term, m.Position, m.Size, m.Note(), m.At, m.Differs})
+		d.Members = append(d.Members, voterDocument{m.Name, m.Address, m.Group, m.Role, m.Condition.String(), m.Term, m.Position, m.Size, m.Note(), m.At, m.Differs})
 	}
 	return d
 }

@@ -1,10 +1,13 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -12,8 +15,8 @@ import (
 // Of many incidents a summary shows the first few, which may be the cause of the rest, and the last few.
 const firstIncidents, lastIncidents = 5, 7
 
-// incidents returns the incidents that the summary shows.
-func (r *Report) incidents() (accidents, others []entry) {
+// incidents returns the incidents that the summary shows, and whether it has left out some that none of those stands for.
+func (r *Report) incidents() (accidents, others []entry, isCut bool) {
 	worst := r.worst()
 	for _, i := range r.Story.Incidents {
 		e := entry{Sentence: story.Sentence{Text: i.Text, At: i.From, Ground: i.Ground, Next: i.Next, NextChanges: i.NextChanges}, incident: i}
@@ -24,7 +27,34 @@ func (r *Report) incidents() (accidents, others []entry) {
 			others = append(others, e)
 		}
 	}
-	return ends(accidents), ends(others)
+	others = r.withoutRepeats(others)
+	isCut = max(len(accidents), len(others)) > firstIncidents+lastIncidents
+	return ends(accidents), ends(others), isCut
+}
+
+// fewRepeats is how often the same incident is still told each time.
+const fewRepeats = 2
+
+// whenAndHowLong matches the times and durations in which the texts of like incidents differ.
+var whenAndHowLong = regexp.MustCompile(`(?:, and restarted at| at| until| after) \d\d:\d\d:\d\d|[\d.]+ (?:ms|s|min)\b`)
+
+// withoutRepeats tells an incident that a server has had again and again only once, with its count.
+func (r *Report) withoutRepeats(all []entry) (kept []entry) {
+	for _, like := range lists.GroupBy(all, func(e entry) string { return whenAndHowLong.ReplaceAllString(e.Text, "") }) {
+		if len(like) <= fewRepeats {
+			kept = append(kept, like...)
+			continue
+		}
+		first, last := like[0], like[len(like)-1]
+		first.Text += " That happened " + prose.Plural(len(like), "time")
+		if when := r.when(last.At); when != "" {
+			first.Text += ", last at " + when
+		}
+		first.Text += "."
+		kept = append(kept, first)
+	}
+	slices.SortStableFunc(kept, func(a, b entry) int { return cmp.Compare(a.At.Time, b.At.Time) })
+	return kept
 }
 
 // ends leaves out the middle of a long list.
@@ -37,9 +67,8 @@ func ends(all []entry) []entry {
 
 // tally counts the incidents by server and kind, if the summary cannot show them all.
 func (r *Report) tally() []story.Sentence {
-	accidents, others := r.incidents()
 	all := r.Story.Incidents
-	if len(all) <= firstIncidents+lastIncidents || len(accidents)+len(others) == len(all) {
+	if _, _, isCut := r.incidents(); !isCut {
 		return nil
 	}
 	var gists []string

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/story"
 )
 
@@ -32,6 +33,34 @@ func (r *Report) worstOfState() string {
 		worst = joinClauses("an empty cluster may have taken its place", worst)
 	}
 	return worst
+}
+
+// emergency returns what the first line says right after the verdict, which may sound like good news: that the cluster is down, or has
+// lost data. It ends with a colon and a space, or is empty.
+func (r *Report) emergency() string {
+	var words []string
+	if r.Health.Word() == health.Down {
+		words = append(words, string(health.Down))
+	}
+	switch {
+	case r.Summary.Verdict == replay.Loss: // the verdict says it
+	case r.Summary.Account.Lost(), r.Story != nil && r.fate() == dataLost:
+		words = append(words, "data lost")
+	case r.uncleanElections() != "":
+		words = append(words, "data may be lost")
+	}
+	if words == nil {
+		return ""
+	}
+	return strings.Join(words, ", ") + ": "
+}
+
+// afterEmergency returns the headline without the word that [Report.emergency] has said.
+func (r *Report) afterEmergency() string {
+	if r.Health.Word() != health.Down {
+		return headline(r)
+	}
+	return strings.Replace(headline(r), r.Health.Headline(), r.Health.Worst(), 1)
 }
 
 // fate is what became of a cluster's data. Its value is the word in JSON reports.
@@ -185,7 +214,7 @@ func (r *Report) wasPlanned(i *story.Incident) bool {
 	case story.Removed:
 		return !i.To.Known() && s != nil && s.Spare > 0 && s.Worst == ""
 	case story.Shutdown:
-		return i.To.Known() || s != nil && !s.Lacks(i.Server)
+		return i.To.Known() || s != nil && (s.Stopped || !s.Lacks(i.Server))
 	}
 	return false
 }

@@ -20,7 +20,7 @@ import (
 func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
-	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o)+r.besideLogs(), headline(r))
+	w.printf("%s: %s%s: %s\n", r.verdict(), r.emergency(), r.shortName(o)+r.besideLogs(), r.afterEmergency())
 	w.skipped(r.Use)
 	w.hazards(r)
 	if r.Short(o) {

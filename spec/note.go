@@ -68,6 +68,8 @@ const (
 	Overcomes // the [Trouble] that the server has reported with the same Text is over
 
 	CountsVoters // the configuration that the server uses from now on has Of voters
+
+	Exits // a supervisor says that the process has ended; Text says how, and Symptom that this was in order
 )
 
 // Repair names a fault of a server's own data that only a change can mend. It is the key to the table of such advice,

@@ -103,7 +103,7 @@ func (s *Story) headline() string {
 		return text
 	case s.State != nil:
 		return lost
-	case l.AllStopped:
+	case l.IsShutDown:
 		return lost + " At the end, the servers were told to stop."
 	case l.Leaderless > 0:
 		return lost + " " + s.noLeader(l.LastOutage)

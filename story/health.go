@@ -3,8 +3,10 @@ package story
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
@@ -16,7 +18,7 @@ func groupsOf(found *find.State) (all []health.Group) {
 		Members: slices.Clone(found.Members), List: found.List, Voters: found.Voters, Expected: found.Expected, SeesLinks: found.SeesLinks,
 	}
 	for k, m := range g.Members {
-		g.Members[k].Name = phrase.Subject(m.Name)
+		g.Members[k].Name, g.Members[k].Why = phrase.Subject(m.Name), reasonFor(m, found)
 	}
 	for _, c := range found.Cuts {
 		g.Cuts = append(g.Cuts, health.Cut{From: phrase.Subject(c.From), To: phrase.Subject(c.To)})
@@ -26,15 +28,23 @@ func groupsOf(found *find.State) (all []health.Group) {
 	}
 	if found.Full != nil {
 		g.Alarms = []health.Alarm{{Text: "the database of " + phrase.Subject(found.FullAt) + " has reached its quota, and may still be full", Line: found.Full.Ref}}
+		g.Alarms[0].IsInRepair = found.IsInRepair
 	}
 	if found.MayBeFull && !found.Leaderless.Known() {
-		g.Guesses = append(g.Guesses, "the alarm NOSPACE was disarmed")
+		g.Guesses = append(g.Guesses, health.AlarmIsOver)
 	}
 	if found.Apart != "" {
 		g.Troubles = []string{"2 servers may lead at the end"}
 	}
-	if found.Stopped && !found.OthersMayRun {
-		g.Outage = &health.Outage{Text: "all servers were told to stop"}
+	if found.EndedLogs != nil {
+		g.Gaps = append(g.Gaps, "the "+endedLogs(found.EndedLogs))
+	}
+	if found.Skewed {
+		g.Gaps = append(g.Gaps, "the clocks of the logs may disagree, so their times are not compared")
+	}
+	unseen := slices.DeleteFunc(slices.Clone(g.Members), func(m health.Member) bool { return m.Condition == health.Absent })
+	if found.Stopped && 2*len(unseen) <= len(g.Members) {
+		g.Outage = &health.Outage{Text: "all servers were told to stop", IsPlanned: true}
 	}
 	if found.Follower != "" {
 		g.Claims = []health.Claim{{By: phrase.Subject(found.Follower)}}
@@ -52,6 +62,19 @@ func groupsOf(found *find.State) (all []health.Group) {
 	return all
 }
 
+// reasonFor says what shows the condition of a member.
+func reasonFor(m health.Member, found *find.State) string {
+	switch {
+	case m.Condition == health.Crashing:
+		return "went down " + phrase.Times(found.Crashes[m.Name])
+	case m.Condition == health.Slow:
+		return "waited " + found.DiskWaits[m.Name].String() + " for its disk"
+	case m.Condition == health.Unseen && slices.Contains(found.EndedLogs, m.Name):
+		return "its log has ended"
+	}
+	return m.Why
+}
+
 func withLeader(g health.Group, end GroupState, found *find.State) health.Group {
 	if end.Leaderless.Known() {
 		since := cmp.Or(phrase.ClockAt("since", end.Leaderless, Place{Time: found.End}), " at the end")
@@ -64,4 +87,34 @@ func withLeader(g health.Group, end GroupState, found *find.State) health.Group 
 
 func claimOf(leader string, term uint64, at Place) health.Claim {
 	return health.Claim{Leader: phrase.Subject(leader), By: phrase.Subject(leader), Term: term, Line: at.Ref}
+}
+
+// endedLogs says that some logs are out of date, in a clause that lacks its first article.
+func endedLogs(servers []string) string {
+	if len(servers) == 1 {
+		return "log of " + phrase.Subject(servers[0]) + " has ended with its process, and does not show the next one"
+	}
+	return "logs of " + phrase.Listed(servers) + " have ended with their processes, and do not show the next ones"
+}
+
+// Addresses lists the addresses of the members, if one is missed at the end or if they look wrong. Otherwise it is empty.
+func (s *Story) Addresses() string {
+	members := slices.Clone(s.found.Addressed)
+	for k, m := range members {
+		members[k].Name = phrase.Subject(m.Name)
+	}
+	isMissed := s.found.MissesPeer
+	if s.State != nil {
+		isMissed = !s.State.Stopped && len(s.State.Away) > 0
+	}
+	odd := health.OddAddresses(members)
+	if odd == nil && !isMissed {
+		return ""
+	}
+	return strings.Join(append(odd, health.Addresses(members)...), "; ")
+}
+
+// IsRepaired reports whether the lines after an alarm show the repair that it calls for. needsNewMember says that a restart is none.
+func (s *Story) IsRepaired(alarm spec.Ref, needsNewMember bool) bool {
+	return s.found.IsAlarmOver(alarm, needsNewMember, s.State != nil && s.State.Health.Word() == health.Works)
 }

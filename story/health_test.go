@@ -9,6 +9,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 type outcome struct {
@@ -47,9 +48,14 @@ var lateLogs = map[string]outcome{
 	"vault-2.0.1-5-sealed":              {health.Degraded, 1},
 }
 
-func outcomesOf(t *testing.T, logs []string) (all []outcome) {
+func outcomesOf(t *testing.T, logs []string) []outcome {
 	reports, err := check.Files(logs, check.Options{})
 	require.NoError(t, err)
+	return outcomesIn(reports)
+}
+
+// outcomesIn returns those of the reports that know the health.
+func outcomesIn(reports []*report.Report) (all []outcome) {
 	for _, r := range reports {
 		o := outcome{r.Health.Word(), -1}
 		if o.word == health.Unknown {

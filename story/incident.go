@@ -88,7 +88,12 @@ func (i *Incident) asFound() *find.Incident {
 }
 
 // Gist says in a few words what happened: "n1 came back with an old copy of its disk".
-func (i *Incident) Gist() string { return i.who() + " " + gist(i.Kind, i.found.Detail) }
+func (i *Incident) Gist() string {
+	if i.Kind == Misconfigured && i.found.Next.Task == find.CheckName { // in Kubernetes, that only shows that a pod is gone
+		return i.who() + " had trouble with a name that did not resolve"
+	}
+	return i.who() + " " + gist(i.Kind, i.found.Detail)
+}
 
 // who names the servers that an incident happened to.
 func (i *Incident) who() string {

@@ -168,6 +168,9 @@ func restore(d find.Restore) string {
 func ofProcess(i *find.Incident) string {
 	switch d := i.Detail.(type) {
 	case find.Ending:
+		if i.IsBackUnlogged {
+			return ending(d, i.From) + ". Its log ends there" + endedBy(", but another one shows it back", i)
+		}
 		return ending(d, i.From) + endedBy(", and restarted", i)
 	case find.SecondStart:
 		return fmt.Sprintf("was started %s more, although no line shows that its earlier process had ended. %s %s",
@@ -203,6 +206,7 @@ var mannerWords = map[find.Manner]string{
 	find.AsNoMember:      "ended because its id had been removed from the cluster",
 	find.WithoutWord:     "went down without a shutdown message",
 	find.CrashOnDisk:     "went down without a clean shutdown",
+	find.BySupervisor:    "exited",
 	find.OrderlyOnDisk:   "was shut down in order",
 }
 

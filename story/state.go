@@ -93,6 +93,9 @@ func (s *Story) stateOf(found *find.State) *State {
 	}
 	end.Troubles = s.lastingTroubles(found)
 	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), s.lostMajority(found, end))
+	if found.EndedLogs != nil {
+		sentences = append(sentences, "The "+endedLogs(found.EndedLogs)+".")
+	}
 	if found.OnlyLeader {
 		sentences = append(sentences, "All other servers seen were removed.")
 	}
@@ -117,7 +120,11 @@ func (s *Story) lastLeader(end *State) string {
 	}
 	l := &s.found.Leaders
 	if unseen := s.found.State.Unseen; unseen != "" {
-		return strings.TrimSuffix(s.noLeader(l.LastOutage), ".") + ", but " + phrase.Subject(unseen) + ", whose log is not among these, may lead."
+		why := ", whose log is not among these,"
+		if slices.Contains(s.found.State.EndedLogs, unseen) {
+			why = ""
+		}
+		return strings.TrimSuffix(s.noLeader(l.LastOutage), ".") + ", but " + phrase.Subject(unseen) + why + " may lead."
 	}
 	if s.found.State.RestsOn != nil {
 		return "Who leads at the end depends on whether " + end.Health.Weakest().Guesses[0] + "."
@@ -182,7 +189,7 @@ func (s *Story) lastingTroubles(found *find.State) (all []string) {
 			phrase.Subject(found.FullAt), phrase.ClockAt("at", m.Complaint.Until, Place{})))
 	}
 	if found.MayBeFull {
-		all = append(all, "The full database was defragmented; `etcdctl alarm list` shows whether its alarm is still set.")
+		all = append(all, "The lines show steps to repair the full database; `etcdctl alarm list` shows whether its alarm is still set.")
 	}
 	for _, m := range found.Ongoing[:min(len(found.Ongoing), maxOngoing)] {
 		if m.Complaint.Kind == spec.Lags {
@@ -221,7 +228,7 @@ func (s *Story) missing(end *State) (all []string) {
 		}
 		all = append(all, phrase.Sentence("%s %s%s.", s.nameAtEnd(a.Server), words, phrase.ClockAt("since", a.Since, Place{})))
 	}
-	all = append(all, end.Health.Weakest().BrokenLinks()...)
+	all = append(all, end.Health.Weakest().Weaknesses()...)
 	for _, x := range end.Adrift[:min(len(end.Adrift), phrase.MaxListed)] {
 		all = append(all, phrase.Capital(s.stands(x))+".")
 	}

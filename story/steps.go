@@ -64,8 +64,10 @@ var taskWords = [find.Tasks]string{
 		"Copy the data directories of all servers{survivors}",
 
 	// About a process.
-	find.WhoStoppedIt:  "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host",
-	find.WhyCrashed:    "find out why the process ended: its exit status, the OOM killer, the journal of its host",
+	find.WhoStoppedIt: "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host",
+	find.WhyCrashed:   "find out why the process ended: its exit status, the OOM killer, the journal of its host",
+	find.WhyKilled: "find out why the process ended: the OOM killer, a failed probe, the journal of its host. " +
+		"The status 137 or 9 stands for SIGKILL",
 	find.WhyEnded:      "find out why {server} ended: its exit status, its supervisor, the journal of its host",
 	find.AskSupervisor: "the collector dropped lines of this log, and a shutdown message may be among them: ask the supervisor of {server}",
 	find.GetEarlierLog: "an earlier part of the log of {server} would show whether it was told to stop",
@@ -85,6 +87,8 @@ var taskWords = [find.Tasks]string{
 	find.MindVoters:  "with {voters}, the cluster survives {faults}",
 	find.CheckReturn: "check that it has caught up and has a vote again. If nobody meant to remove it, read why the leader did",
 	find.CompareID:   "if it is meant to be a member, compare its id with the list of members: one that is added again has a new id",
+	find.RejoinEmpty: "its data directory has the id that was removed, so {server} can never join with it: a member that is added again " +
+		"needs an empty one. Find out who removed it, and whether it is meant to be a member",
 	find.FindNewcomer: "find out whether {server} runs at the address with which it was added. " +
 		"If it has a vote, it counts for the majority all the same",
 	find.CheckName:         "check that name in the list of peers, and in DNS. In Kubernetes, a pod that is not running has no name",

@@ -21,7 +21,7 @@ func (s *Story) Worst() (text string, isGrave bool) {
 	switch {
 	case len(crashes) > 0 && unwritten != nil && writer == crashes[0].who():
 		return s.tellCrashes(crashes) + " and " + unwritten.Complaint.Text, true
-	case len(crashes) >= crashLoop:
+	case len(crashes) >= find.CrashLoop:
 		return s.tellCrashes(crashes), true
 	case unwritten != nil:
 		return writer + " " + unwritten.Complaint.Text, true
@@ -65,9 +65,6 @@ func (i *Incident) forAWhile() string {
 
 // worstKindsFirst lacks the accidents, the crashes, and what an operator does on purpose.
 var worstKindsFirst = []IncidentKind{AllLinksCut, Misconfigured, CutOff, OneWay, LinkCut, Suspended, Paused, Unreachable, SlowDisk}
-
-// crashLoop is the number of crashes at which a server counts as crashing repeatedly.
-const crashLoop = 3
 
 // mostCrashes returns the crashes of the server that has had the most.
 func (s *Story) mostCrashes() []*Incident {

@@ -7,7 +7,7 @@ import (
 )
 
 var words = sync.OnceValue(func() *adapters.Words {
-	texts := []string{brokerTag, serverTag, fetcherTag, uncleanSetting, uncleanTag, strayTag}
+	texts := []string{brokerTag, serverTag, raftServerTag, fetcherTag, uncleanSetting, uncleanTag, strayTag}
 	for _, prefix := range prefixes {
 		texts = append(texts, string(prefix))
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -35,7 +36,7 @@ type newsPrinter struct {
 func (r *checkRun) newsPrinter() *newsPrinter {
 	p := &newsPrinter{run: r}
 	for i := range p.throttles {
-		p.throttles[i].print = r.inform
+		p.throttles[i].print = r.tell
 	}
 	return p
 }
@@ -43,7 +44,7 @@ func (r *checkRun) newsPrinter() *newsPrinter {
 // print takes an event of a trace.
 func (p *newsPrinter) print(trace string, e check.Event) {
 	if p.run.prints(e) {
-		p.throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
+		p.throttles[topicOf(e)].offer(sentenceOf(e), advice.Numbered(e.Next), time.Now())
 	}
 	p.run.writeEvent(trace, e)
 }
@@ -66,7 +67,7 @@ func (r *checkRun) newsWatcher(trace *report.Report) check.Watcher {
 // inputEvent takes news of a log that has no trace.
 func (r *checkRun) inputEvent(log string, e check.Event) {
 	if r.prints(e) {
-		r.inform(sentenceOf(e))
+		r.tell(sentenceOf(e), advice.Numbered(e.Next))
 	}
 	r.writeEvent(log, e)
 	if r.metrics != nil {
@@ -98,6 +99,7 @@ const (
 	leaderNews = iota
 	incidentNews
 	lossNews
+	healthNews // its last line must be the last that is printed
 	rescueNews // what somebody must act on
 	otherNews
 	topics
@@ -105,11 +107,13 @@ const (
 
 func topicOf(e check.Event) int {
 	switch {
+	case e.Kind == check.HealthChanged:
+		return healthNews
 	case e.Next != "":
 		return rescueNews
 	case e.Kind == check.Elected, e.Kind == check.LeaderLost, e.Kind == check.LeaderStays:
 		return leaderNews
-	case e.Kind == check.Incident, e.Kind == check.HealthChanged:
+	case e.Kind == check.Incident:
 		return incidentNews
 	case e.Kind == check.Loss, e.Kind == check.UncleanElection:
 		return lossNews
@@ -120,20 +124,21 @@ func topicOf(e check.Event) int {
 // throttle keeps a storm of elections, or the past of a long log, from burying the findings. The newest line is never
 // lost: it waits for its turn.
 type throttle struct {
-	print   func(string)
+	print   func(sentence string, steps []string)
 	paid    time.Time // until when the lines so far have used up the rate
 	waiting string
-	skipped int // lines before that one
+	steps   []string // of that line
+	skipped int      // lines before that one
 }
 
 // A throttle prints newsBurst lines at once, and then one in each perNews.
 const newsBurst, perNews = 40, 5 * time.Second
 
-func (t *throttle) offer(text string, now time.Time) {
+func (t *throttle) offer(text string, steps []string, now time.Time) {
 	if t.waiting != "" {
 		t.skipped++
 	}
-	t.waiting = text
+	t.waiting, t.steps = text, steps
 	t.flush(now)
 }
 
@@ -147,7 +152,7 @@ func (t *throttle) flush(now time.Time) {
 	if t.skipped > 0 {
 		t.waiting += fmt.Sprintf("; %d before it not shown, --events has all", t.skipped)
 	}
-	t.print(t.waiting)
+	t.print(t.waiting, t.steps)
 	*t = throttle{print: t.print, paid: t.paid.Add(perNews)}
 }
 
@@ -162,10 +167,18 @@ func sentenceOf(e check.Event) string {
 	if e.At.Line != 0 {
 		text += " (" + e.At.String() + ")"
 	}
-	if e.Next != "" {
+	if e.Next != "" && advice.Numbered(e.Next) == nil {
 		text += "; next: " + e.Next
 	}
 	return text
+}
+
+// tell prints an event. The steps of a repair get a line each.
+func (r *checkRun) tell(sentence string, steps []string) {
+	r.inform(sentence)
+	for k, step := range steps {
+		r.inform(fmt.Sprintf("  %d. %s", k+1, step))
+	}
 }
 
 // writeEvent adds an event to -o ndjson. An output that cannot be written fails at the end of the trace.

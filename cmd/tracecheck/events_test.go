@@ -13,10 +13,10 @@ import (
 
 func TestThrottle(t *testing.T) {
 	var printed []string
-	news := &throttle{print: func(text string) { printed = append(printed, text) }}
+	news := &throttle{print: func(text string, _ []string) { printed = append(printed, text) }}
 	now := time.Unix(1, 0)
 	for i := range newsBurst + 10 {
-		news.offer(fmt.Sprint(i), now)
+		news.offer(fmt.Sprint(i), nil, now)
 	}
 	news.flush(now.Add(perNews - 1))
 	require.Len(t, printed, newsBurst)

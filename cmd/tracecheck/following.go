@@ -58,7 +58,7 @@ func (r *checkRun) followMembers(target *source.Poll, o check.Options) error {
 }
 
 func (p *poll) ask(ctx context.Context) (check.Result, error) {
-	batch, done, err := gather(ctx, []string{p.Address}, source.Settings{Polls: true}, p.options)
+	batch, done, err := gather(ctx, []string{p.Address}, source.Settings{Poll: p.Poll}, p.options)
 	if err != nil {
 		return check.Result{}, err
 	}
@@ -81,18 +81,20 @@ func (p *poll) take(result check.Result, failed error) error {
 	if p.series != nil {
 		p.series.Count(result.Report, blind)
 	}
+	wasBlind, said := p.blind, p.said
+	p.blind, p.said = blind, gist(result.Report, failed)
 	switch {
-	case failed != nil && !p.blind:
+	case failed != nil && p.said != said:
 		p.announce(check.NotChecked, failed.Error())
-	case blind && !p.blind:
+		p.announce(check.HealthChanged, "The health of the cluster is unknown, because it could not be asked")
+	case blind && !wasBlind:
 		p.announce(check.NotChecked, "the answers of "+p.Name+" do not show whether its members agree")
-	case !blind && p.blind:
+	case !blind && wasBlind:
 		p.announce(check.Checked, p.Name+" is checked again")
 	}
-	if p.blind = blind; failed != nil || gist(result.Report) == p.said {
+	if failed != nil || p.said == said {
 		return nil
 	}
-	p.said = gist(result.Report)
 	return p.conclude(result, false)
 }
 
@@ -120,9 +122,12 @@ func (p *poll) emit(e check.Event) {
 	p.writeEvent(p.Name, e)
 }
 
-func gist(r *report.Report) string {
-	text := fmt.Sprint(r.Summary.Verdict)
-	text += "\n" + r.Health.Headline()
+// gist returns a text that changes exactly if an outcome is worth printing.
+func gist(r *report.Report, failed error) string {
+	if failed != nil {
+		return "no answer"
+	}
+	text := fmt.Sprint(r.Summary.Verdict) + "\n" + r.Health.Situation()
 	for _, f := range r.Findings {
 		text += "\n" + f.Message
 	}

@@ -86,6 +86,11 @@ func (s System) MissesFollowers() bool {
 	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.MissesFollowers })
 }
 
+// RemovesForGood is [systems.System.RemovesForGood].
+func (s System) RemovesForGood() bool {
+	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.RemovesForGood })
+}
+
 // MissesPeers is [systems.System.MissesPeers].
 func (s System) MissesPeers() bool {
 	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.MissesPeers })

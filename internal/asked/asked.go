@@ -43,7 +43,8 @@ type Survey struct {
 // A Member is where one member stood.
 type Member struct {
 	Name    string   `json:"name"`
-	Host    string   `json:"host"` // at which it has answered, with the port
+	Host    string   `json:"host"`           // at which it has answered, with the port
+	Peer    string   `json:"peer,omitempty"` // its address for Raft, as the cluster lists it
 	Leads   bool     `json:"leads,omitempty"`
 	Term    uint64   `json:"term,omitempty"`
 	Applied uint64   `json:"applied,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // This file decides whether a cluster works, is degraded or is down, and how many more voters may fail. Its input is a [Group] for each
@@ -87,13 +88,29 @@ func (a *Assessment) chooseLeader() (isLed bool) {
 	if len(own) > 0 {
 		claims = own
 	}
-	if len(own) > 1 {
-		for _, c := range own {
+	a.Leader = slices.MaxFunc(claims, func(x, y Claim) int { return cmp.Compare(x.Term, y.Term) })
+	for _, c := range own {
+		if m := a.Member(c.Leader); m != nil && a.isDeposed(m) {
+			m.Condition = Deposed
+		} else {
 			a.Rivals = append(a.Rivals, c.Leader)
 		}
 	}
-	a.Leader = slices.MaxFunc(claims, func(x, y Claim) int { return cmp.Compare(x.Term, y.Term) })
+	if len(a.Rivals) < 2 {
+		a.Rivals = nil
+	}
 	return true
+}
+
+// isDeposed reports whether a member that answers as leader only has yet to notice its successor, as one does whose disk hangs. A
+// majority has left its term, so it commits nothing. A member that is ahead of the new leader may have a cluster of its own.
+func (a *Assessment) isDeposed(m *Member) bool {
+	successor := a.Member(a.Leader.Leader)
+	if successor == nil || m.Term == 0 || m.Term >= successor.Term || m.Position > successor.Position {
+		return false
+	}
+	inNewTerm := namesOf(a.Members, func(other Member) bool { return other.NonVoter == "" && other.Term == successor.Term })
+	return 2*len(inNewTerm) > a.size()
 }
 
 func (a *Assessment) size() int { return cmp.Or(a.Voters, len(a.voters())) }
@@ -108,7 +125,7 @@ func (a *Assessment) lacksMajorityWithout(in ...Condition) bool {
 }
 
 // failing are the conditions in which nobody should count on a member.
-var failing = []Condition{Behind, Silent, Absent, Adrift, Full, Partitioned}
+var failing = []Condition{Behind, Silent, Absent, Adrift, Full, Partitioned, Slow, Crashing, Deposed}
 
 // decide returns the health of the group. isLed says that some member is known to lead. The first case that applies wins.
 func (a *Assessment) decide(isLed bool) Word {
@@ -231,21 +248,39 @@ func (h *Health) If(guess string) *Health {
 	return Assess(groups...)
 }
 
-// withLogs adds what no status shows: that a member's disk is full.
+// alarmPause is how long a cluster whose clients write may take to log the next write that it refuses.
+const alarmPause = 30 * time.Second
+
+// After returns the health once the logs have been silent for some time. Silence alone changes nothing, because an idle cluster logs
+// nothing. But it is all that shows the end of a repair in some releases.
+func (h *Health) After(silence time.Duration) *Health {
+	isInRepair := func(alarm Alarm) bool { return alarm.IsInRepair }
+	if a := h.Weakest(); silence > alarmPause && a.Outage == nil && slices.ContainsFunc(a.Alarms, isInRepair) {
+		return h.If(AlarmIsOver)
+	}
+	return h
+}
+
+// withLogs adds what no status shows: that a member's disk is full or slow, or that it keeps crashing.
 func (a *Assessment) withLogs(logs *Group) Group {
 	g := a.Group
 	g.Members = slices.Clone(g.Members)
 	for k := range g.Members {
 		m := &g.Members[k]
-		if m.Condition == Partitioned { // it follows from the cuts, which are assessed again
+		if m.Condition == Partitioned || m.Condition == Deposed { // those are assessed again
 			m.Condition = Stores
 		}
 		name, _, _ := strings.Cut(m.Name, " (") // its endpoint may follow
-		if logged := logs.Member(name); logged != nil && logged.Condition == Full && logs.Guesses == nil {
+		if logged := logs.Member(name); logged != nil && logs.Guesses == nil && m.mayHide(logged.Condition) {
 			m.Condition, m.Why, m.Line = Full, logged.Why, logged.Line
 		}
 	}
 	return g
+}
+
+// mayHide reports whether a member may answer as it has, and yet be in a condition that its log shows.
+func (m *Member) mayHide(logged Condition) bool {
+	return logged == Full || m.Condition == Stores && (logged == Slow || logged == Crashing)
 }
 
 // median returns the middle one of the members that show a number, or the higher of two. It is zero if none does.

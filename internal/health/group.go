@@ -40,6 +40,9 @@ type Group struct {
 	Service  []string
 	Impaired bool
 
+	// Gaps are clauses about what the evidence cannot show. They explain a health that is [Unknown].
+	Gaps []string
+
 	// Guesses are what the observations rest on, each to follow "if". With any, the health is [Unknown].
 	Guesses []string
 }
@@ -71,10 +74,13 @@ const (
 // Member is the latest that is known of one member.
 type Member struct {
 	Name      string
+	Address   string // at which its peers reach it; may be empty
 	NonVoter  string // its system's word for a member without a vote, "learner" or "observer"; empty for a voter
 	Condition Condition
 	Why       string // what shows the condition, for the table: "connection refused"; may be empty
 	Errors    string // what it reports itself, apart from that
+
+	HasSlowDisk bool // whatever its condition
 
 	Term, Position uint64 // Position is in [Words.Unit]
 	Size           uint64 // of its database, in bytes
@@ -96,11 +102,14 @@ const (
 	Adrift      // it runs, and has no leader
 	Full        // it runs, and cannot write to its disk
 	Partitioned // it has a leader, and is at one end of a [Cut]; only [Assess] sets this
+	Slow        // its disk is too slow for it to lead, or to acknowledge in time
+	Crashing    // it runs for now, and has crashed again and again
+	Deposed     // it answers as the leader of a term that a majority has left; only [Assess] sets this
 )
 
 // String returns the word in reports.
 func (c Condition) String() string {
-	return [...]string{"unknown", "ok", "behind", "no-answer", "away", "leaderless", "cannot-write", "partitioned"}[c]
+	return [...]string{"unknown", "ok", "behind", "no-answer", "away", "leaderless", "cannot-write", "partitioned", "slow", "crashing", "deposed"}[c]
 }
 
 // Claim says who leads according to whom.
@@ -118,6 +127,8 @@ type Cut struct{ From, To string }
 type Outage struct {
 	Text string // a clause: "no leader since 11:42:12"
 	Line spec.Ref
+
+	IsPlanned bool // all servers were told to stop
 }
 
 // Alarm is a state in which the whole cluster rejects writes.
@@ -125,7 +136,12 @@ type Alarm struct {
 	Text   string      // a clause
 	Repair spec.Repair // the steps that clear the alarm; none if another part of the report gives the steps
 	Line   spec.Ref
+
+	IsInRepair bool // some of those steps were taken, and the last one may not be logged
 }
+
+// AlarmIsOver is the guess of a health whose alarm was in repair when the lines last showed it.
+const AlarmIsOver = "the alarm NOSPACE was disarmed"
 
 // Member returns the member of a name, or nil.
 func (g *Group) Member(name string) *Member {

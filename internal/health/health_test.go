@@ -33,6 +33,20 @@ func (g Group) with(change func(*Group)) Group {
 
 var healthy = group(Stores, Stores, Stores)
 
+// deposeB makes b answer as the leader of the term before.
+func deposeB(g *Group) {
+	g.Members[1].Term = 1
+	g.Claims = append(slices.Clone(g.Claims), Claim{Leader: "b", By: "b", Term: 1})
+}
+
+func at(addresses ...string) func(*Group) {
+	return func(g *Group) {
+		for k, address := range addresses {
+			g.Members[k].Address = address
+		}
+	}
+}
+
 func TestAssess(t *testing.T) {
 	for _, c := range []struct {
 		group Group
@@ -42,6 +56,13 @@ func TestAssess(t *testing.T) {
 		{healthy, Works, "a leads. The cluster works. Of 3 voters, 1 may fail."},
 		{group(Stores), Works, "Of 1 voter, no further one may fail"},
 		{group(Stores, Full, Stores), Degraded, "b cannot write to its disk. The cluster is degraded. Of 3 voters, no further one may fail"},
+		{group(Stores, Slow, Stores), Degraded, "b has a slow disk. The cluster is degraded. Of 3 voters, no further one may fail"},
+		{group(Stores, Stores, Crashing), Degraded, "c keeps crashing. The cluster is degraded. Of 3 voters, no further one may fail"},
+		{healthy.with(deposeB), Degraded, "no further one may fail. find out why b has not stepped down: its disk may hang"},
+		{healthy.with(deposeB).with(func(g *Group) { g.Members[1].Position++ }), Degraded, "a and b each answer as leader"},
+		{healthy.with(at("10.0.0.1:2380", "10.0.0.2:2380", "10.0.0.2:2380")), Works, "b and c have the same address, 10.0.0.2:2380."},
+		{healthy.with(at("http://10.0.0.1:2380", "http://127.0.0.1:2380", "")), Works, "b has a loopback address"},
+		{healthy.with(at("127.0.0.1:1", "localhost:2", "127.0.0.13:3")), Works, "a leads. The cluster works."},
 		{group(Stores, Full, Full), Down, "no majority"},
 		{group(Stores, Stores, Stores, Stores, Absent), Degraded, "1 more may fail"},
 		{group(Stores, Stores, Stores, Unseen, Absent), Degraded, "no further one may fail"},

@@ -89,14 +89,6 @@ func (a *Assessment) brokenLinks() (all []remark) {
 	return all
 }
 
-// BrokenLinks returns the same as whole sentences.
-func (a *Assessment) BrokenLinks() (sentences []string) {
-	for _, r := range a.brokenLinks() {
-		sentences = append(sentences, asSentence(r.text))
-	}
-	return sentences
-}
-
 // Assumes returns what the number of spare voters takes for granted, as a clause. It is empty if that is nothing.
 func (a *Assessment) Assumes() string {
 	if a.Spare > 0 && !a.SeesLinks {

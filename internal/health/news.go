@@ -2,15 +2,32 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 // News decides which changes of the health of a running cluster are worth a line. The zero value has reported nothing.
 type News struct {
-	reported string    // see [Health.situation]
-	phase    string    // the situation that was seen last, with all outages as one
-	since    time.Time // when that began
+	reported situation
+
+	// What was seen last, and since when. An outage does not begin again when more is known of it, so the phase has its own time.
+	seen       situation
+	seenSince  time.Time
+	phase      Word
+	phaseSince time.Time
+}
+
+// A situation is the facts of [Health.Line] for which an operator would act differently. The leader is none: elections have their own lines.
+type situation struct {
+	word      Word
+	mayBeDown bool
+	troubled  string // the members in trouble
+	spare     int
+	service   string // such as Kafka's offline partitions
+	others    int    // how many alarms and troubles there are. Their texts have numbers that keep changing
 }
 
 const (
@@ -24,46 +41,66 @@ const (
 
 // See takes the health at some time, and reports whether to print it. A situation is printed once, after it has lasted long enough.
 func (n *News) See(h *Health, now time.Time) bool {
-	situation := h.situation()
-	phase := situation
-	if h != nil && (h.Word() == Down || h.mayBeDown()) { // an outage does not begin again when more is known of it
-		phase = string(Down)
+	s := h.situation()
+	if s != n.seen {
+		n.seen, n.seenSince = s, now
 	}
-	if phase != n.phase {
-		n.phase, n.since = phase, now
+	if s.phase() != n.phase {
+		n.phase, n.phaseSince = s.phase(), now
 	}
-	if h == nil || situation == n.reported {
-		return false
+	since := n.seenSince
+	if s.phase() != n.reported.phase() {
+		since = n.phaseSince
 	}
 	isFirst := !n.HasReported()
-	switch isAsked := h.Groups[0].Source == Answers; {
-	case isFirst && isAsked: // the user waits for the first answer
-	case isFirst && situation == string(Unknown), now.Sub(n.since) < h.patience():
+	switch {
+	case s == n.reported:
+		return false
+	case isFirst && h != nil && h.Groups[0].Source == Answers: // the user waits for the first answer
+	case isFirst && s.phase() == Unknown, now.Sub(since) < h.patience():
 		return false
 	}
-	n.reported = situation
+	n.reported = s
 	return true
 }
 
 // HasReported reports whether [News.See] has ever returned true.
-func (n *News) HasReported() bool { return n.reported != "" }
+func (n *News) HasReported() bool { return n.reported.word != "" }
 
-// situation returns a key that changes only when an operator would have to act differently.
-func (h *Health) situation() string {
-	switch word := h.Word(); word {
-	case Down:
-		return fmt.Sprint(word, h.Weakest().Spare < 0, len(h.Weakest().Alarms))
-	case Degraded:
-		return fmt.Sprint(word, h.Weakest().Word, max(1, len(h.Weakest().voters(failing...))))
+// Situation returns a text that changes exactly if the health is worth another line.
+func (h *Health) Situation() string { return fmt.Sprint(h.situation()) }
+
+// phase returns the word, with all outages as one.
+func (s situation) phase() Word {
+	if s.mayBeDown {
+		return Down
 	}
-	if h != nil && h.mayBeDown() {
-		return "may be down"
+	return s.word
+}
+
+func (h *Health) situation() situation {
+	if h == nil {
+		return situation{word: Unknown}
 	}
-	return string(h.Word())
+	a := h.Weakest()
+	s := situation{word: h.Word(), mayBeDown: h.mayBeDown(), service: strings.Join(a.Service, "\n")}
+	troubled := a.voters(failing...)
+	switch a.Word {
+	case Unknown:
+		return s
+	case Down: // who is left without a leader changes with each campaign
+		troubled = a.voters(Silent, Absent, Full)
+	}
+	s.troubled = strings.Join(slices.Sorted(slices.Values(troubled)), "\n")
+	s.spare, s.others = a.Spare, len(a.Alarms)+len(a.Troubles)+len(a.Rivals)+len(a.strayCutsByPeer())
+	return s
 }
 
 // patience returns how long the health must last before it is printed. A cluster takes no writes during an ordinary election either.
 func (h *Health) patience() time.Duration {
+	if h == nil {
+		return doubtTime
+	}
 	a := h.Weakest()
 	isCertain := a.Word == Works || a.Spare < 0
 	switch {
@@ -87,6 +124,10 @@ func (h *Health) mayBeDown() bool {
 
 // Line says in one line how a running cluster stands, with the word first.
 func (h *Health) Line() string {
+	const unknown = "The health of the cluster is unknown."
+	if h == nil {
+		return unknown + " The lines no longer show who leads"
+	}
 	a, opening := h.Weakest(), "The cluster is "+string(h.Word())+"."
 	switch {
 	case h.Word() == Works:
@@ -94,7 +135,29 @@ func (h *Health) Line() string {
 	case h.mayBeDown():
 		opening = "The cluster may be down."
 	case h.Word() == Unknown:
-		opening = "The health of the cluster is unknown."
+		opening = unknown
 	}
-	return strings.TrimSuffix(opening+" "+strings.ReplaceAll(h.Text(), atTheEnd, "")+a.margin()+a.caveat(), ".")
+	sentences := []string{opening, strings.ReplaceAll(h.Text(), atTheEnd, "") + a.margin() + a.caveat()}
+	troubled := slices.DeleteFunc(slices.Clone(a.Members), func(m Member) bool { return !slices.Contains(failing, m.Condition) })
+	for _, clause := range slices.Concat(a.whyUnknown(), Addresses(troubled)) {
+		sentences = append(sentences, asSentence(clause))
+	}
+	return strings.TrimSuffix(strings.Join(sentences, " "), ".")
+}
+
+// whyUnknown returns clauses about what the evidence lacks, if that leaves the health unknown.
+func (a *Assessment) whyUnknown() []string {
+	switch unseen := a.voters(Unseen); {
+	case a.Word != Unknown:
+		return nil
+	case a.Guesses != nil:
+		return []string{"the answer depends on whether " + prose.List(a.Guesses)}
+	case a.Gaps != nil:
+		return a.Gaps
+	case unseen != nil:
+		return []string{"no line shows how " + prose.List(unseen) + prose.Choose(len(unseen), " stands", " stand")}
+	case a.List == Partial:
+		return []string{"the evidence may not name all voters"}
+	}
+	return nil
 }

@@ -46,3 +46,38 @@ func TestAnUnknownHealthIsNewsOnlyAfterAnotherOrWithoutALeader(t *testing.T) {
 	assert.Equal(t, []int{1}, reported(Logs, time.Minute, alone, alone))
 	assert.Contains(t, Assess(alone).Line(), "The cluster may be down")
 }
+
+func TestEachChangeWithinAWordIsNews(t *testing.T) {
+	serving := func(g Group, clause string) Group {
+		return g.with(func(g *Group) { g.Service, g.Impaired = []string{clause}, true })
+	}
+	below, offline := serving(healthy, "1 partition is below its minimum"), serving(healthy, "1 partition is offline")
+	lacksB, lacksC := group(Stores, Absent, Stores), group(Stores, Stores, Absent)
+	assert.Equal(t, []int{1, 3, 5, 7}, reported(Logs, 2*time.Second, below, below, offline, offline, lacksB, lacksB, lacksC, lacksC))
+}
+
+func TestARecoveryIsNoSecondOutage(t *testing.T) {
+	outage := func(g *Group) { g.Outage = &Outage{Text: "no leader"} }
+	lost, elects := group(Adrift, Absent, Absent).with(outage), group(Adrift, Adrift, Absent).with(outage)
+	back := group(Stores, Stores, Absent)
+	assert.Equal(t, []int{1, 6}, reported(Logs, 2*time.Second, lost, lost, lost, elects, elects, back, back))
+}
+
+func TestALastWordDoesNotStand(t *testing.T) {
+	var news News
+	at := func(seconds int64) time.Time { return time.Unix(seconds, 0) }
+	assert.True(t, news.See(Assess(healthy.with(func(g *Group) { g.Source = Answers })), at(0)))
+	assert.False(t, news.See(nil, at(1)))
+	assert.True(t, news.See(nil, at(20)))
+	assert.Contains(t, (*Health)(nil).Line(), "The health of the cluster is unknown")
+}
+
+func TestOnlyAnAlarmInRepairYieldsToSilence(t *testing.T) {
+	full := func(isInRepair bool) *Health {
+		return Assess(healthy.with(func(g *Group) { g.Alarms = []Alarm{{Text: "the database is full", IsInRepair: isInRepair}} }))
+	}
+	assert.Equal(t, Works, Assess(healthy).After(time.Hour).Word())
+	assert.Equal(t, Down, full(false).After(time.Hour).Word())
+	assert.Equal(t, Down, full(true).After(time.Second).Word())
+	assert.Contains(t, full(true).After(time.Minute).Line(), "unknown. a leads. The answer depends on whether the alarm NOSPACE was disarmed")
+}

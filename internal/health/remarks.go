@@ -59,6 +59,9 @@ var predicates = []struct {
 	{Full, " cannot write to its disk", " cannot write to their disks"},
 	{Adrift, " runs without a leader", " run without a leader"},
 	{Behind, " is behind", " are behind"},
+	{Slow, " has a slow disk", " have slow disks"},
+	{Crashing, " keeps crashing", " keep crashing"},
+	{Deposed, " has not noticed that it was deposed", " have not noticed that they were deposed"},
 }
 
 // atTheEnd follows what logs show of a member, since that may have changed after their last line.
@@ -81,6 +84,22 @@ func (a *Assessment) conditions() (all []remark) {
 		}
 	}
 	return all
+}
+
+// Weaknesses returns a sentence for each member that runs and has a leader, and yet is no spare.
+func (a *Assessment) Weaknesses() (sentences []string) {
+	for _, r := range a.brokenLinks() {
+		sentences = append(sentences, asSentence(r.text))
+	}
+	for _, m := range a.Members {
+		switch m.Condition {
+		case Slow:
+			sentences = append(sentences, asSentence(m.Name+" is too slow to count on: it last "+m.Why))
+		case Crashing:
+			sentences = append(sentences, asSentence(m.Name+" runs again, but "+m.Why))
+		}
+	}
+	return sentences
 }
 
 func (m Member) title() string {

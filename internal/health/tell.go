@@ -70,6 +70,7 @@ func (h *Health) Text() string {
 		for _, r := range a.remarks() {
 			clauses = append(clauses, r.text)
 		}
+		clauses = append(clauses, OddAddresses(a.Members)...)
 		clauses[0] = a.in() + clauses[0]
 		for _, clause := range clauses {
 			sentences = append(sentences, asSentence(clause))
@@ -133,8 +134,10 @@ func (h *Health) Conclusion() string {
 func (a *Assessment) margin() string {
 	many := fmt.Sprint(a.Spare)
 	switch {
+	case a.Spare < 0 && a.Counted/2+1+a.Spare <= 0:
+		return ""
 	case a.Spare < 0:
-		return " " + asSentence(fmt.Sprintf("%sonly %d of %d voters can take part, which is no majority", a.in(), max(0, a.Counted/2+1+a.Spare), a.Counted))
+		return " " + asSentence(fmt.Sprintf("%sonly %d of %d voters can take part, which is no majority", a.in(), a.Counted/2+1+a.Spare, a.Counted))
 	case a.Counted == 0 || a.Word == Down:
 		return ""
 	case a.Spare == 0:
@@ -178,12 +181,21 @@ func (a *Assessment) hasNoLeader() bool { return a.Leader == Claim{} && a.voters
 
 func (a *Assessment) whereToLook() string {
 	missing := a.voters(Silent, Absent, Full)
+	slow := namesOf(a.Members, func(m Member) bool { return m.HasSlowDisk })
 	switch {
+	case a.Outage != nil && a.Outage.IsPlanned:
+		return ""
 	case a.Rivals != nil:
 		return "find out which of " + prose.List(a.Rivals) + " the clients use, and copy the data directories of all servers"
 	case a.Word == Down && a.Spare < 0:
 		return "find out what keeps " + prose.List(missing) + " out. Writes resume once " + someOf(-a.Spare, len(missing)) + " back. " +
 			"If too few can come back with their data, copy all data directories" + a.System.Survivors()
+	case slow != nil && (a.Word == Down || len(slow) == len(a.voters(failing...))):
+		return "find out what slows the disk of " + prose.List(slow) + ": what else writes to it, and how long an fsync takes. " +
+			"Until then, restart no other member"
+	case a.voters(Deposed) != nil:
+		return "find out why " + prose.List(a.voters(Deposed)) + " has not stepped down: its disk may hang. Keep clients away from it, " +
+			"and restart no other member until then"
 	case a.hasNoLeader() && (a.Word == Down || a.Source != Logs):
 		return a.findMajority(missing) + ". If the majority is gone for good, copy all data directories" + a.System.Survivors()
 	case a.Word == Degraded && a.lacksOnlyLinks():

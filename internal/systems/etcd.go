@@ -34,6 +34,8 @@ var Etcd = &System{
 
 	MissesLeader: 4 * time.Second, MissesFollowers: true, MissesPeers: true,
 
+	RemovesForGood: true,
+
 	Election: 5 * time.Second, // two split votes
 
 	Alarms: []Message{

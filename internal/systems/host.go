@@ -9,11 +9,47 @@ import (
 // inQuotes matches the text of a quoted string, which may have escaped quotation marks.
 const inQuotes = `(?:[^"\\]|\\.)*`
 
+// supervised matches what may stand before the words of a supervisor: the time that its prefix had.
+const supervised = `^(?:(?:\d{4}-\d\d-\d\d[T ]\S+|\w{3} +\d+ [\d:.]+) )?`
+
 // Host is what is below any server: its runtime, its logger, the journal and the operating system.
 var Host = &System{
 	Library: true,
 
 	Life: []Message{
+		// A supervisor writes about many processes. Only a line that has lost its prefix is known to be about this one.
+		{
+			Text:    "exited with code ",
+			Pattern: supervised + `exited with code (?P<status>0|143)\b`,
+			Kind:    spec.Exits, Symptom: true,
+			Means:    "status ${status}",
+			Versions: unverified,
+			Built:    `exited with code 0`,
+		},
+		{
+			Text:     "exited with code ",
+			Pattern:  supervised + `exited with code (?P<status>\d+)`,
+			Kind:     spec.Exits,
+			Means:    "status ${status}",
+			Versions: unverified,
+			Built:    `exited with code 137`,
+		},
+		{
+			Text:    ".service: Main process exited",
+			Pattern: supervised + `\S+\.service: Main process exited, code=\w+, status=(?P<status>(?:0|143|15)/[\w/]+)`,
+			Kind:    spec.Exits, Symptom: true,
+			Means:    "status ${status}",
+			Versions: unverified,
+			Built:    `Mar 02 10:00:40 etcd.service: Main process exited, code=killed, status=15/TERM`,
+		},
+		{
+			Text:     ".service: Main process exited",
+			Pattern:  supervised + `\S+\.service: Main process exited, code=\w+, status=(?P<status>\S+)`,
+			Kind:     spec.Exits,
+			Means:    "status ${status}",
+			Versions: unverified,
+			Built:    `Mar 02 10:00:40 etcd.service: Main process exited, code=killed, status=9/KILL`,
+		},
 		{
 			Text:     " messages from ",
 			Pattern:  `Suppressed (?P<count>\d+) messages from `,

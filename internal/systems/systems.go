@@ -31,6 +31,9 @@ type System struct {
 	// MissesPeers says that every server, and not only the leader, keeps logging a peer that it does not reach.
 	MissesPeers bool
 
+	// RemovesForGood says that a member which was removed can never join again with its data, because that has its id.
+	RemovesForGood bool
+
 	// Election is how long an ordinary election may take with the default settings; 0 if that is not known.
 	Election time.Duration
 

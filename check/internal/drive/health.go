@@ -1,14 +1,13 @@
 package drive
 
 import (
-	"slices"
+	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/health"
-	"github.com/tracecheck/tracecheck/report"
-	"github.com/tracecheck/tracecheck/story"
+	"github.com/tracecheck/tracecheck/replay"
 )
 
 // This file gives a report its health, which says whether the cluster works at the end of the input. There are two sources: the
@@ -25,7 +24,7 @@ func (d *Driver) statusHealth() *health.Health {
 // ClusterHealth returns the health of a live trace after the lines so far, or nil if they show nothing of it.
 func (d *Driver) ClusterHealth() *health.Health {
 	if state := d.State(); state != nil {
-		return health.Join(state.Health, d.statusHealth())
+		return health.Join(state.Health.After(time.Since(d.live.clusterAt)), d.statusHealth())
 	}
 	return d.statusHealth()
 }
@@ -43,12 +42,10 @@ func (d *Driver) assessHealth() {
 	}
 	word := r.Health.Word()
 	for _, f := range r.Findings {
-		isRepair := advice.Numbered(f.Help) != nil
+		isRepair := advice.Numbered(f.Help) != nil && r.Story != nil
 		switch {
-		case isRepair && word == health.Works && isRepaired(r.Story, f):
-			f.Help = "the lines after it show a repair, and the cluster has a leader at the end; find out how it came about"
-		case isRepair && wasReplaced(r.Story, f): // later trouble is no reason to replace it again
-			f.Help = "the lines after it show that a member was removed, and that this server has started again; find out what had happened to its data"
+		case isRepair && r.Story.IsRepaired(f.Ref, f.Rule == adapters.DataDiffer):
+			f.Help = "the lines after it show a repair; find out what had happened to the data"
 		case word == health.Unknown || word == health.Down:
 		case f.Rule == adapters.DataDiffer:
 			r.Health = r.Health.If("the alarm about different data was cleared")
@@ -56,33 +53,16 @@ func (d *Driver) assessHealth() {
 	}
 	verdict.AddStatus(r, d.statusHealth())
 	d.noteCensus()
+	d.noteAddresses()
 }
 
-// isRepaired reports whether a member was replaced or came back after an alarm. The references of merged logs are in the order of
-// the merge, so they compare across files.
-func isRepaired(s *story.Story, alarm *report.Finding) bool {
-	mends := func(i *story.Incident) bool {
-		wasRemoved := i.Kind == story.Removed && i.From.Ref > alarm.Ref
-		cameBack := i.Kind == story.Down && i.To.Ref > alarm.Ref
-		return wasRemoved || cameBack && alarm.Rule != adapters.DataDiffer // a restart does not repair data that differ
+// noteAddresses adds the addresses that the logs give to the members, if they may explain some trouble.
+func (d *Driver) noteAddresses() {
+	r := d.Report
+	if r.Story == nil {
+		return
 	}
-	return slices.ContainsFunc(s.Incidents, mends)
-}
-
-// wasReplaced reports whether the server that has died of an alarm has started again after a removal, and has not died since. The
-// removal may name only its former id.
-func wasReplaced(s *story.Story, alarm *report.Finding) bool {
-	if s == nil {
-		return false
+	if text := r.Story.Addresses(); text != "" {
+		r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: "peers", Text: text})
 	}
-	var death, removal *story.Incident
-	for _, i := range s.Incidents {
-		diesAgain := death != nil && i.Server == death.Server
-		if i.Kind == story.Down && (i.From.Ref == alarm.Ref || diesAgain) {
-			death, removal = i, nil
-		} else if i.Kind == story.Removed {
-			removal = i
-		}
-	}
-	return death != nil && removal != nil && removal.From.Time < death.To.Time
 }

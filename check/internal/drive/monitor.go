@@ -33,6 +33,7 @@ type Monitor struct {
 
 	cluster      *story.State // as it stood when that was last asked
 	clusterAfter uint64       // how many lines had been read then
+	clusterAt    time.Time    // when that was
 
 	assessed time.Time // when the health was last shown to the publisher
 }
@@ -265,11 +266,11 @@ func (d *Driver) Incidents() map[string]uint64 {
 
 // State returns who is away after the lines so far, and how many more may fail. It is nil if they do not show that.
 func (d *Driver) State() *story.State {
-	if d.live == nil || d.story == nil || d.clock.skewed() {
+	if d.live == nil || d.story == nil {
 		return nil
 	}
 	if lines := d.Report.Lines.Read; lines != d.live.clusterAfter {
-		d.live.cluster, d.live.clusterAfter = d.story.StateSoFar(), lines
+		d.live.cluster, d.live.clusterAfter, d.live.clusterAt = d.story.StateSoFar(), lines, time.Now()
 	}
 	return d.live.cluster
 }

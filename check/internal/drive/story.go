@@ -22,7 +22,7 @@ func (d *Driver) beginStory(o Options) {
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true
-		w.Log, w.ClockError, w.ClockSince = c.Server, c.ClockError, c.ClockSince
+		w.Log, w.ClockError, w.ClockSince, w.Skewed = c.Server, c.ClockError, c.ClockSince, c.Skewed
 	} else {
 		w.File = filepath.Base(t.Name)
 		w.Backwards = t.backwards

@@ -12,7 +12,7 @@ func (p *Publisher) Health(h *health.Health, now time.Time) {
 		return
 	}
 	e := Event{Kind: Health, Text: h.Line(), Next: h.Next().Text}
-	if h.Groups[0].Source == health.Answers { // the clock of a log may differ from ours
+	if h != nil && h.Groups[0].Source == health.Answers { // the clock of a log may differ from ours
 		e.Time = now
 	}
 	p.deliver(e)

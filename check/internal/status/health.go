@@ -133,6 +133,9 @@ func (o *Output) addUnanswered(g *health.Group) {
 		if !slices.ContainsFunc(o.statuses, func(e endpoint) bool { return e.id == listed.id }) {
 			g.Members = append(g.Members, m)
 		}
+		if known := g.Member(o.memberWithID(listed.id)); known != nil {
+			known.Address = strings.Join(listed.peers, ",")
+		}
 	}
 	if len(g.Members) == len(list.members) { // otherwise the members have changed between the commands
 		g.List = health.Stated
@@ -183,7 +186,7 @@ func (s *survey) group() health.Group {
 			m.State, why = asked.Behind, "a request through its Raft timed out"
 		}
 		g.Members = append(g.Members, health.Member{
-			Name: m.Name, NonVoter: learnerIf(m.Learner), Condition: conditions[m.State], Why: why, Errors: strings.Join(m.Alarms, ", "),
+			Name: m.Name, Address: m.Peer, NonVoter: learnerIf(m.Learner), Condition: conditions[m.State], Why: why, Errors: strings.Join(m.Alarms, ", "),
 			Term: m.Term, Position: m.Applied, Size: m.Size, At: s.at.String(),
 		})
 		if m.Leads {

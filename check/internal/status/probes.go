@@ -101,6 +101,8 @@ func (o *Output) judgeProbed(m *health.Member, p probe, all []probe) {
 	isRefused := func(other probe) bool { return failedToConnect.MatchString(o.warningAbout(other)) }
 	onlyTimesOut := strings.HasSuffix(warning, "desc = context deadline exceeded") && slices.ContainsFunc(all, isRefused)
 	switch {
+	case strings.Contains(p.why, "not supported for learner"): // it runs, and takes no proposals
+		m.NonVoter, m.Condition = learnerIf(true), cmp.Or(m.Condition, health.Stores)
 	case p.healthy && m.Condition != health.Unseen:
 	case p.healthy:
 		m.Condition = health.Stores

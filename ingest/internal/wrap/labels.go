@@ -2,8 +2,10 @@ package wrap
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
@@ -331,7 +333,9 @@ func cutLastCell(l *Line) bool {
 //	2026-03-01 10:00:00.9 [info] started host=db-1
 var suffixed = kind{"lines with a label behind", true, func(head [][]byte, _ export.Fields) func(*Stack) layer {
 	frame, names := labelsBehind(head)
-	if len(names) < 2 || len(names) > fewServers {
+	// A few lines of one kind end alike by themselves, with a peer or an id.
+	isMeant := setsOriginApart.MatchString(frame) || len(head) >= 2*fewServers
+	if len(names) < 2 || len(names) > fewServers || !isMeant {
 		return nil
 	}
 	return func(*Stack) layer {
@@ -345,6 +349,9 @@ var suffixed = kind{"lines with a label behind", true, func(head [][]byte, _ exp
 		}
 	}
 }}
+
+// setsOriginApart matches what stands around the last word of a line, if that is the key of an origin, or more than a blank and no key.
+var setsOriginApart = regexp.MustCompile(`(?i)host|node|pod|instance|^[^=]*[^= ][^=]*$`)
 
 // whyOtherHost is why a line is not read whose label the first lines did not announce.
 const whyOtherHost = "the line ends with another host than the first lines do; check one file for each host"
@@ -399,11 +406,18 @@ func cutLastWord(l *Line) (around string, ok bool) {
 	word := l.Text[at+1:]
 	key := word[:bytes.IndexByte(word, '=')+1]
 	name, rest := cutName(bytes.Trim(word[len(key):], `[]()<>"'#`), "")
-	if len(rest) > 0 || !hostName(name) || len(key) == 0 && !slices.ContainsFunc(name, shape.Digit) {
+	isPlainWord := len(key) == 0 && !slices.ContainsFunc(name, shape.Digit)
+	if len(rest) > 0 || !hostName(name) || isPlainWord || isDuration(name) {
 		return "", false
 	}
 	around = string(bytes.Replace(l.Text[at:], name, nil, 1))
 	l.name(&l.from.host, name)
 	l.Text = bytes.TrimRight(l.Text[:at], " |#")
 	return around, true
+}
+
+// isDuration reports whether a word is one as Go prints it, such as 1m2.081415409s.
+func isDuration(word []byte) bool {
+	_, err := time.ParseDuration(string(word))
+	return err == nil
 }

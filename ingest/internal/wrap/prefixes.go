@@ -56,6 +56,11 @@ func cutCompose(l *Line) bool {
 	if len(name) < 2 || !shape.Letter(name[0]) || !shape.Like(rest, " ") {
 		return false
 	}
+	if shape.Like(rest, " exited with code 0") { // compose says so itself, so the line has no bar
+		l.name(&l.from.container, name)
+		l.Text, l.byText = rest[1:], true
+		return true
+	}
 	rest, ok := bytes.CutPrefix(bytes.TrimLeft(rest, " "), []byte("|"))
 	if !ok || isLevel(name) {
 		return false
@@ -250,9 +255,24 @@ func cutSyslog(l *Line) bool {
 		l.byText = true
 	}
 	l.name(&l.from.host, host)
-	l.name(&l.from.container, program)
+	l.name(&l.from.container, l.subject(program, rest))
 	l.Time, l.Text = time, unescapeSyslog(rest)
 	return true
+}
+
+// subject returns the program to whose log a line of the journal belongs. That is its writer, unless systemd says that the process of
+// a service has ended: "etcd.service: Main process exited, code=killed, status=9/KILL". A service is mostly named after its program.
+func (l *Line) subject(writer, text []byte) []byte {
+	if string(writer) != "systemd" {
+		return writer
+	}
+	l.byText = true
+	unit, _, hasExited := bytes.Cut(text, []byte(".service: Main process exited"))
+	if !hasExited {
+		return writer
+	}
+	program, _, _ := bytes.Cut(unit, []byte("@"))
+	return program
 }
 
 // inUTC reports whether a time has a year, and no offset.
@@ -296,7 +316,7 @@ func cutSyslog5424(l *Line) bool {
 		return false
 	}
 	l.name(&l.from.host, header[1])
-	l.name(&l.from.container, header[2])
+	l.name(&l.from.container, l.subject(header[2], rest))
 	l.Time, l.Text = header[0], unescapeSyslog(bytes.TrimPrefix(rest, []byte("\ufeff")))
 	return true
 }

@@ -271,7 +271,7 @@ func noMajority(s *scene) error {
 		s.asked(4, "tracecheck check kraft://.*"+leader.address()+".*The cluster works", s.Broker.address()),
 		do(lost[0].Kill), s.asked(0, fmt.Sprintf("degraded: node %d is away", lost[0].ID), leader.address()), s.prints("degraded"), s.settle,
 		do(lost[1].Kill), s.prints("The majority is gone"), s.prints("is no longer leader"),
-		s.asked(4, "down: the majority is gone", leader.address()),
+		s.asked(4, "down: .*the majority is gone", leader.address()),
 		s.asked(4, "is a broker", s.Broker.address()),
 		func() error {
 			if text, err := s.Describe("--status"); err == nil {

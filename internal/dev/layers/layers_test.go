@@ -82,7 +82,7 @@ var may = map[string][]string{
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
 		"hazards", "cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
-		"health", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
+		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
 	"cmd/power":   {},

@@ -17,6 +17,7 @@ type analysis struct {
 	word        string    // "term" or "epoch"
 	servers     []*server // in order of appearance
 	named       map[string]*server
+	addressOf   map[string]string // see [record.Watch.LatestAddresses]
 	formerIDs   map[string]formerID
 	leaderships []*leadership // by time
 	groups      int           // how many have had a leader
@@ -52,6 +53,7 @@ type server struct {
 	log     *record.Process // nil if it has none, or shares one with others
 	retired bool            // the last change of members about it, even if that was only replayed, removes it
 	hasID   bool            // the lines give it an id or an address
+	back    *event          // the line of another log that shows it running after its own log has ended; usually nil
 	own     []*event        // in the order of its log, which settles the order of equal times
 
 	timed         events // own, sorted by time
@@ -82,6 +84,11 @@ type events []*event
 
 // starts reports whether a process or its Raft starts with the event.
 func (e *event) starts() bool { return e.Kind == record.ProcessStarted || e.Kind == record.RaftStarted }
+
+// ends reports whether a process ends with the event.
+func (e *event) ends() bool {
+	return e.Kind == record.ShutDown || e.Kind == record.Died || e.Kind == record.Exited
+}
 
 // after returns the events that begin at an instant or later.
 func (all events) after(t instant) events {
@@ -143,7 +150,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
-		isObserver: w.IsObserver, untested: w.Untested, complaints: w.Complaints(), nameOfLog: w.NameOfLog,
+		isObserver: w.IsObserver, untested: w.Untested, complaints: w.Complaints(), nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
 	}
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil
 	q.gather(w)
@@ -201,6 +208,7 @@ func (q *analysis) gather(w *record.Watch) {
 		}
 	}
 	for _, s := range q.servers {
+		s.dropCopiedStarts()
 		s.suspendsToStop()
 		s.timed = slices.Clone(s.own)
 		for _, list := range []events{s.timed, s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings, s.drops} {
@@ -242,6 +250,8 @@ func (q *analysis) identify(w *record.Watch) {
 func (all events) sort() { slices.SortStableFunc(all, byTime) }
 
 func byTime(a, b *event) int { return cmp.Compare(a.at(), b.at()) }
+
+func byTimeOf(a, b record.Place) int { return cmp.Compare(a.Time, b.Time) }
 
 // file puts an event into the lists of the servers that it is about.
 func (e *event) file() {

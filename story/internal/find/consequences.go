@@ -84,15 +84,6 @@ func (s *Analysis) StepFor(m *record.Moment) Step {
 	return step
 }
 
-// isOver reports whether later lines show the repair that a complaint calls for. The alarm of a quota is one for all members.
-func (q *analysis) isOver(m *record.Moment) bool {
-	if m.Complaint.Repair == spec.RepairQuota {
-		return fullDatabase(q.complaints) == nil
-	}
-	log := record.WriterOf(m.Complaint)
-	return log != nil && q.isRepaired(q.named[q.nameOfLog(log)], m.Complaint.Until)
-}
-
 // Weight says how much a moment explains.
 func Weight(m *record.Moment) int {
 	if m.Kind != record.Troubled {

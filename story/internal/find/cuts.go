@@ -28,7 +28,7 @@ func (q *analysis) listCuts(s *State) {
 			}
 		}
 	}
-	logs := count(q.servers, func(m *server) bool { return m.log != nil }) + len(q.emptyLogs())
+	logs := count(q.servers, (*server).isLogged) + len(q.emptyLogs())
 	s.SeesLinks = logs >= len(s.Members)-1 // each link is seen from either end
 }
 

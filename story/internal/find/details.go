@@ -157,6 +157,7 @@ const (
 	WithoutWord   // it would have logged a shutdown
 	CrashOnDisk   // the next process found that
 	OrderlyOnDisk // the same
+	BySupervisor  // only the supervisor says that it has ended
 )
 
 // Relapse is the winning of a term that was already over.

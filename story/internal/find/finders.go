@@ -29,6 +29,11 @@ var finders = []finder{
 		run:  eachServer((*analysis).endings),
 	},
 	{
+		name: "returns",
+		doc:  "Other logs show a server back, although its own log has ended.",
+		run:  eachServer((*analysis).returns),
+	},
+	{
 		name: "suspensions",
 		doc:  "A process ran while its Raft did not.",
 		run:  eachServer((*analysis).suspensions),

@@ -1,6 +1,7 @@
 package find
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -29,7 +30,7 @@ func (s *server) split() []*incarnation {
 	now, ended := &incarnation{}, false
 	all := []*incarnation{now}
 	for _, e := range startsFirst(s.own) {
-		ended = ended || e.Kind == record.ShutDown || e.Kind == record.Died
+		ended = ended || e.ends()
 		otherGroup := now.start != nil && now.start.Group != e.Group
 		if e.Kind == record.ProcessStarted || e.Kind == record.RaftStarted && (ended || !declared && !otherGroup) {
 			now, ended = &incarnation{start: e}, false
@@ -39,6 +40,23 @@ func (s *server) split() []*incarnation {
 		now.events = append(now.events, e)
 	}
 	return all
+}
+
+// dropCopiedStarts takes a start without a time from the events of a server if the next one follows at once. A stream that broke
+// before the first line of Raft has then been attached again.
+func (s *server) dropCopiedStarts() {
+	var copies events
+	for k := 1; k < len(s.own); k++ {
+		first, second := s.own[k-1], s.own[k]
+		areStarts := first.Kind == record.ProcessStarted && second.Kind == record.ProcessStarted
+		isAtOnce := first.at() == timeOf(first.Proof) || second.at().distanceTo(first.at()) < limit.MinRest
+		if areStarts && second.Guessed && isAtOnce {
+			copies = append(copies, first)
+			second.Observation = new(*second.Observation)
+			second.Proof = first.Proof
+		}
+	}
+	s.own, s.starts = slices.DeleteFunc(s.own, copies.hasLineOf), slices.DeleteFunc(s.starts, copies.hasLineOf)
 }
 
 // incarnationsFrom returns the incarnation that has written a line, and all later ones. The line must not be a start or a death.
@@ -87,7 +105,7 @@ func (q *analysis) endings(s *server) {
 		}
 		i := q.ending(s, l, next)
 		if i != nil && i.Kind == Down {
-			l.blameRemoval(i)
+			l.blameRemoval(i, q.taskOfRemoved(CompareID))
 		}
 		if i != nil && next != nil {
 			i.close(next.start.Place)
@@ -100,13 +118,13 @@ func (q *analysis) endings(s *server) {
 
 // blameRemoval gives the end of a process its reason, if it had just been told that it is no member. Its last error, if there is
 // one, only follows from that.
-func (l *incarnation) blameRemoval(i *Incident) {
+func (l *incarnation) blameRemoval(i *Incident, next Task) {
 	k := slices.IndexFunc(l.events, func(e *event) bool { return e.Kind == record.Removed && e.peer == nil })
 	if k < 0 || i.Next.Repair != spec.NoRepair || timeOf(l.lastLine()).since(l.events[k].at()) > limit.Settling {
 		return
 	}
 	i.Detail = Ending{How: AsNoMember}
-	i.Next = Step{Task: CompareID}
+	i.Next = Step{Task: next}
 	i.cite(l.events[k].Place, IsToldSo)
 }
 
@@ -151,6 +169,8 @@ func (q *analysis) ending(s *server, l, next *incarnation) *Incident {
 		i.Next.Task = WhoStoppedIt
 		i.cite(shutdownLine.Place, ShutsDown)
 		return i
+	case l.find(record.Exited) != nil:
+		return q.exit(s, l.find(record.Exited), next)
 	case next == nil:
 		return nil
 	}
@@ -291,17 +311,7 @@ func (s *server) missed(from, to instant) *event {
 
 // death opens the incident of a process that says why it ends.
 func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
-	from := e.Place
-	if e.Guessed && timeOf(from) != 0 { // a panic has no time, and the line before it may be old
-		until := forever
-		if next != nil {
-			until = next.start.at()
-		}
-		if missed := s.missed(timeOf(from), until); missed != nil {
-			from.Time = missed.Time
-		}
-	}
-	i := q.open(Down, s, from, Stated)
+	i := q.open(Down, s, s.dateEnding(e, next, e.at()), Stated)
 	i.Detail = Ending{How: WithError, Words: e.Note.Text}
 	i.Next = Step{Repair: e.Note.Repair, Stated: e.Note.Next, Task: MendError}
 	if task, isSetting := settingTasks[e.Note.Cause]; isSetting {
@@ -310,6 +320,36 @@ func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
 	}
 	i.cite(e.Place, HasError)
 	return i
+}
+
+// exit opens the incident of a process of whose end only its supervisor tells.
+func (q *analysis) exit(s *server, e *event, next *incarnation) *Incident {
+	unmissed := e.at()
+	if next == nil { // any server that ran on would have missed it
+		unmissed = q.end
+	}
+	kind, task := Down, WhyKilled
+	if e.Note.Symptom {
+		kind, task = Shutdown, WhoStoppedIt
+	}
+	i := q.open(kind, s, s.dateEnding(e, next, unmissed), Stated)
+	i.Detail, i.Next.Task = Ending{How: BySupervisor, Words: e.Note.Text}, task
+	i.cite(e.Place, SaysSo)
+	return i
+}
+
+// dateEnding returns the line with which a process ends. A panic or an exit status has no time, and the line before it may be old.
+// Such a line gets the time at which the others missed the server, or else the given one.
+func (s *server) dateEnding(e *event, next *incarnation, unmissed instant) record.Place {
+	line, until := e.Place, forever
+	if !e.Guessed || line.Time == 0 {
+		return line
+	}
+	if next != nil {
+		until = next.start.at()
+	}
+	line.Time = int64(cmp.Or(s.missed(e.at(), until).time(), unmissed))
+	return line
 }
 
 // joins finds when a server was new. Nobody reaches it then, and that is no incident.

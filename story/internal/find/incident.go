@@ -58,6 +58,8 @@ type Incident struct {
 	With   []string // the other end of a link, or the other servers that had the same
 	Ground Ground   // of the incident, and so of its next step
 
+	IsBackUnlogged bool // To is a line of another log, because that of the server has ended
+
 	LostEntries *LostEntries // of an accident; nil if the lines prove none
 	Contained   bool         // an accident that might have cost the cluster its data has cost only this server's
 

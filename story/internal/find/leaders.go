@@ -19,7 +19,7 @@ type Leaders struct {
 	LastOutage record.Place // where the last outage begins; not known if there is none
 	End        int64        // the time of the last line
 
-	AllStopped bool // the logs of several servers all end with a shutdown message
+	IsShutDown bool // see [State.Stopped]
 
 	// Unended says that the logs of the only group end in an outage. One server's log does not show that: the next leader may be
 	// in another.
@@ -28,11 +28,11 @@ type Leaders struct {
 
 // leaders sums up the leaderships.
 func (q *analysis) leaders() Leaders {
-	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), AllStopped: q.allStopped()}
+	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), IsShutDown: q.isShutDown()}
 	for _, o := range q.leaderships {
 		l.Last, l.LastTerm = o.leader.name, o.from.Note.Term
-		l.Unended = o.outage && q.groups == 1 && !q.excerpt && !q.untested && !l.AllStopped
-		if l.AllStopped && o.lostTo != nil && !o.lostTo.To.Known() {
+		l.Unended = o.outage && q.groups == 1 && !q.excerpt && !q.untested && !l.IsShutDown
+		if l.IsShutDown && o.lostTo != nil && !o.lostTo.To.Known() {
 			continue
 		}
 		if (o.lostTo != nil || o.outage) && !o.endedAsPlanned() {
@@ -48,17 +48,12 @@ func (q *analysis) leaders() Leaders {
 	return l
 }
 
-// allStopped reports whether the logs of several servers all end with a shutdown message.
-func (q *analysis) allStopped() bool {
-	stopped := 0
-	for _, s := range q.servers {
-		if len(s.own) == 0 {
-			continue
-		}
-		if !slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Shutdown && !i.To.Known() }) {
-			return false
-		}
-		stopped++
+// isShutDown reports whether the latest that is known of each of several servers is that it was told to stop.
+func (q *analysis) isShutDown() bool {
+	writers := slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return len(s.own) == 0 })
+	isStopped := func(s *server) bool {
+		i := s.openEnding()
+		return i != nil && i.Kind == Shutdown && s.back == nil && !q.mayBeBackUnseen(s)
 	}
-	return stopped > 1
+	return len(writers) > 1 && count(writers, isStopped) == len(writers)
 }

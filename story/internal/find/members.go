@@ -27,6 +27,9 @@ func (o *leadership) voters() int {
 
 // absenceAtEnd returns why a server takes no part at the end. The logs may end before that has become an incident.
 func (q *analysis) absenceAtEnd(s *server) (a Absence, isAway bool) {
+	if q.mayBeBackUnseen(s) {
+		return a, false
+	}
 	if i := q.lastingAbsence(s); i != nil {
 		return Absence{s.name, i.Kind, i.From}, true
 	}
@@ -36,7 +39,26 @@ func (q *analysis) absenceAtEnd(s *server) (a Absence, isAway bool) {
 	if missed := cmp.Or(s.missedAfterItsLog(), q.missedToTheEnd(s)); missed != nil && !q.skewed {
 		return Absence{s.name, Unreachable, missed.Place}, true
 	}
+	if missed := q.missedByLeader(s); missed != nil && q.skewed {
+		return Absence{s.name, Unreachable, missed.Place}, true
+	}
 	return a, false
+}
+
+// missedByLeader returns the first of the complaints about a server that go on to the end of the leader's own log, or nil. That
+// holds whatever the clocks say.
+func (q *analysis) missedByLeader(s *server) *event {
+	for _, leader := range s.lost.witnesses() {
+		isOwn := func(e *event) bool { return e.by == leader }
+		missed := s.lost.after(s.reached.where(isOwn).until() + 1).where(isOwn)
+		if missed == nil || !isAmong(q.claimants(), leader) {
+			continue
+		}
+		if last := missed.until(); last.since(missed[0].at()) >= limit.Settling && timeOf(leader.lastLine()).since(last) <= limit.Quiet {
+			return missed[0]
+		}
+	}
+	return nil
 }
 
 // missedAfterItsLog returns the first complaint about a leader that was replaced, and has not written or answered since; or nil.
@@ -95,6 +117,9 @@ func (q *analysis) lastingAbsence(s *server) *Incident {
 	lastMissed := timeOf(i.From)
 	if len(s.lost) > 0 {
 		lastMissed = max(lastMissed, timeOf(s.lost.last()))
+	}
+	if i == s.openEnding() && s.back == nil { // only a later process ends it
+		return i
 	}
 	isBack := i.To.Known() || i.Kind != Suspended && s.starts.anyBetween(timeOf(i.From).plus(limit.ClockSlack), forever)
 	heardSince := s.contact(lastMissed.plus(limit.ClockSlack)) != nil

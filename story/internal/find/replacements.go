@@ -104,27 +104,6 @@ func (q *analysis) replacedAfter(s *server, line *event) bool {
 	return k >= 0 && slices.ContainsFunc(changes[k:], func(e *event) bool { return e.Kind == record.Added })
 }
 
-// dropFinishedRepair takes the repair from an incident whose server is back in order.
-func (q *analysis) dropFinishedRepair(i *Incident) {
-	if i.Next.Repair != spec.NoRepair && q.isRepaired(q.named[i.Server], i.From) {
-		i.Next = Step{Task: WhyRepaired}
-	}
-}
-
-// isRepaired reports whether a server runs at the end, and has accepted entries after a line, or has started again and heard from
-// the others. So is one that now replicates to the others, as the first server does after a restore: they have their data from it.
-func (q *analysis) isRepaired(s *server, fault record.Place) bool {
-	if s == nil || len(s.starts) == 0 {
-		return false
-	}
-	start := s.starts[len(s.starts)-1]
-	endedSince := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Down && timeOf(i.From) >= start.at() })
-	since, replicates := max(start.at(), timeOf(fault)), func(e *event) bool { return e.Note.Kind == spec.Replicates }
-	hasCaughtUp := slices.ContainsFunc(slices.Concat(s.reached.after(since), s.timed.after(since)), replicates)
-	isBack := start.at() > timeOf(fault).plus(limit.Preamble) && s.answer(start.at()) != nil
-	return (hasCaughtUp || isBack) && !endedSince && q.standingOf(s).Stance != Ended
-}
-
 func (e *event) removes() bool { return e.Kind == record.Removed }
 
 // memberOf returns the member as which a server has written a line, or nil if the line does not say. That is another server

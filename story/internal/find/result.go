@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
@@ -28,6 +29,9 @@ type Analysis struct {
 	Witness   *Standing // of the writer of the only log; nil if it does not show that
 	Renamings []record.Renaming
 
+	Addressed  []health.Member // the members at the end whose addresses are known
+	MissesPeer bool            // nothing has got through to one of them since a complaint
+
 	Program     string       // empty if no line names it
 	First, Last record.Place // the earliest and the latest line with a time; known only for the logs of a cluster
 
@@ -41,6 +45,7 @@ type Analysis struct {
 	basisFor     func(*record.Process) assume.Basis // see [basisFor]
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	isOver       func(*record.Moment) bool          // see [analysis.isOver]; may be nil
+	isAlarmOver  func(spec.Ref, bool, bool) bool    // see [analysis.isAlarmOver]; may be nil
 	excerpt      bool                               // there is one log, and it does not go on
 	bootstrapped instant                            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 	endings      map[string][]stretch               // when each server had no process, by its name
@@ -92,7 +97,8 @@ func (s *Analysis) explain(q *analysis) {
 	s.Incidents, s.Outages, s.Leaders = q.incidents, q.outages, q.leaders()
 	s.Rebuilt, s.Program = q.replaced, q.system.Program
 	s.First, s.Last = q.extent()
-	s.endings = q.processEnds()
+	s.endings, s.isAlarmOver = q.processEnds(), q.isAlarmOver
+	s.Addressed, s.MissesPeer = q.addressed()
 	s.State, s.Witness = q.state(s.Unclear), q.witness()
 	if s.State != nil && !s.State.Stopped {
 		s.findTroubles(q.end)
@@ -101,6 +107,19 @@ func (s *Analysis) explain(q *analysis) {
 	for _, part := range append([]*Analysis{s}, s.Parts...) {
 		part.bootstrapped, part.excerpt, part.isOver = bootstrapped, q.excerpt, q.isOver
 	}
+}
+
+// addressed returns [Analysis.Addressed] and [Analysis.MissesPeer].
+func (q *analysis) addressed() (members []health.Member, missesPeer bool) {
+	for _, s := range slices.Concat(q.servers, q.onlyNamed) {
+		hasSuccessor := s.name != record.BareName(s.name) && q.named[record.BareName(s.name)] != nil
+		isFormer := s.retired || s.removedAt(q.end) || hasSuccessor
+		if address := q.addressOf[s.name]; address != "" && !isFormer {
+			members = append(members, health.Member{Name: s.name, Address: address})
+			missesPeer = missesPeer || len(s.unanswered()) > 0
+		}
+	}
+	return members, missesPeer
 }
 
 // extent returns the earliest and the latest line of the logs of a cluster.

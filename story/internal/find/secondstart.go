@@ -34,7 +34,7 @@ func (q *analysis) secondStarts(s *server) {
 			}
 		}
 		switch {
-		case e.Kind == record.ProcessStarted || e.Kind == record.ShutDown || e.Kind == record.Died:
+		case e.Kind == record.ProcessStarted || e.ends():
 			running = false
 		case e.Group != nil && e.Kind != record.StoppedLeading:
 			running = true

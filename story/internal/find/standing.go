@@ -37,6 +37,9 @@ type Standing struct {
 // standingOf follows the log of a server to its end.
 func (q *analysis) standingOf(s *server) Standing {
 	now := Standing{Server: s.name, Removed: s.removedAt(q.end)}
+	if s.back != nil { // its log is out of date
+		return now
+	}
 	var alone events // since it last had a leader
 	var lost *event  // the first of those, also before a restart
 	takes := func(stance Stance, e *event) { now.Stance, now.Since, alone = stance, e.Place, nil }
@@ -47,7 +50,7 @@ func (q *analysis) standingOf(s *server) Standing {
 		case now.Stance == Ended:
 		case e.Kind == record.FoundNoData, e.Kind == record.WasRestored && e.restoresDisk(), e.Kind == record.TermFell:
 			now.Leader, now.Term = "", 0
-		case e.Kind == record.ShutDown, e.Kind == record.Died:
+		case e.ends():
 			takes(Ended, e)
 		case e.Kind == record.Suspended && now.Stance != Idle:
 			takes(Idle, e)

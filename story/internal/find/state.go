@@ -27,7 +27,7 @@ type State struct {
 	Word             string // what the protocol calls a term
 	End              int64  // the time of the last line
 
-	Stopped        bool
+	Stopped        bool // the last word of each server is that it was told to stop
 	Away           []Absence
 	Rivals, Adrift []Standing
 	Groups         []GroupState
@@ -35,17 +35,20 @@ type State struct {
 	OnlyLeader bool // the leader was forced, and all other servers were removed
 
 	OthersSealed bool
-	OthersMayRun bool // those that were stopped may be a minority
 
 	Apart  string // a forced server that may still lead a cluster of its own
 	Unseen string // a server without a log that may have been elected since the last leader was lost
 
 	Stranded *Stranded // nil unless the majority may be gone
 
-	Full      *record.Moment   // a database has reached its quota, and no line shows that to be over; usually nil
-	FullAt    string           // the server that says so
-	MayBeFull bool             // it was defragmented since, and no line says whether the alarm was disarmed
-	Ongoing   []*record.Moment // the causes of trouble that servers still report at the end
+	Crashes   map[string]int        // of each member in a crash loop
+	DiskWaits map[string]limit.Span // the last one of each member that is slow
+
+	EndedLogs []string // see [analysis.endedLogs]
+	Skewed    bool     // the clocks of the logs disagree
+
+	Quota
+	Ongoing []*record.Moment // the causes of trouble that servers still report at the end
 }
 
 // GroupState is how one of several groups stands. If it has neither a leader nor a line since which it has none, that is open.
@@ -68,29 +71,20 @@ func StateSoFar(w *record.Watch) *State {
 	if !w.Printed {
 		return nil
 	}
-	return analyse(w, false).state(w.HasTwoLeaders())
+	return analyse(w, w.Skewed != nil && w.Skewed()).state(w.HasTwoLeaders())
 }
 
 // state returns what the lines show at the end, or nil if that is nothing. One server's log does not show what the others did.
 // unclear says that the logs may not be those of one cluster.
 func (q *analysis) state(unclear bool) *State {
-	s := &State{System: q.system, Word: q.word, End: int64(q.end)}
+	s := &State{System: q.system, Word: q.word, End: int64(q.end), Skewed: q.skewed, Quota: q.quota(), EndedLogs: q.endedLogs()}
+	s.Crashes, s.DiskWaits = map[string]int{}, map[string]limit.Span{}
 	unclear = unclear || q.skewed
-	if s.Full = fullDatabase(q.complaints); s.Full != nil {
-		s.FullAt = q.nameOfLog(record.WriterOf(s.Full.Complaint))
-	}
-	s.MayBeFull = s.Full == nil && slices.ContainsFunc(q.complaints, func(m *record.Moment) bool { return record.MayGoOn(m.Complaint) })
+	s.Stopped = q.isShutDown()
 	switch isAlone := q.excerpt && q.emptyLogs() == nil; {
 	case isAlone && s.Full != nil && !q.untested: // the alarm holds for all members
 		return s
-	case isAlone, q.end == 0:
-		return nil
-	case q.allStopped():
-		others := count(q.servers, func(m *server) bool { return len(m.own) == 0 && !m.retired }) + len(q.onlyNamed)
-		s.Stopped, s.RestsOn = true, q.basis.List.Guesses().Of(assume.OneServer)
-		s.OthersMayRun = max(others, len(q.emptyLogs())) > count(q.servers, func(m *server) bool { return len(m.own) > 0 })
-		return s
-	case q.hasSeveralGroups() && unclear:
+	case isAlone, q.end == 0, q.hasSeveralGroups() && unclear && !s.Stopped:
 		return nil
 	}
 	var last *leadership
@@ -105,11 +99,13 @@ func (q *analysis) state(unclear bool) *State {
 		}
 	}
 	switch {
+	case s.Stopped: // so nobody leads
+		s.RestsOn, s.Quota = q.basis.List.Guesses().Of(assume.OneServer), Quota{}
 	case q.hasSeveralGroups():
 		q.leadersOfGroups(s)
 	case last != nil:
 		q.lastLeader(s, last)
-	case !q.leadersByOwnLogs(s, isOneCluster) && s.Full == nil:
+	case !q.leadersByOwnLogs(s, isOneCluster) && s.Full == nil && s.EndedLogs == nil:
 		return nil
 	}
 	if last == nil && q.hasGathered(s, members) {
@@ -145,7 +141,7 @@ func (q *analysis) lastLeadership() *leadership {
 // lastLeader finds what has become of the last of a single line of leaders.
 func (q *analysis) lastLeader(s *State, last *leadership) {
 	s.GroupState, s.Elected, s.Stranded = q.endOf(last), last.from.Last, q.stranded()
-	if last.leader.log == nil && !q.isFollowed(s, last.leader) {
+	if !last.leader.isLogged() && !q.isFollowed(s, last.leader) {
 		s.Leader, s.Term = "", 0
 	}
 	if s.Leader != "" && s.Stranded != nil && last.leader.runsAt(q.end, timeOf(s.Stranded.Since).plus(limit.Quiet)) {
@@ -164,6 +160,8 @@ func (q *analysis) lastLeader(s *State, last *leadership) {
 		s.Unseen, s.Leaderless = unseen.name, record.Place{}
 	case q.isStillSealed(last.leader) && !last.outage:
 		s.Adrift = q.standings(Idle)
+	case s.Leaderless.Known() && q.isOutageStale(s):
+		s.Leaderless = record.Place{}
 	case s.Leaderless.Known() && q.standings(Seeking) == nil: // no server says by itself that it has no leader
 		if s.RestsOn = q.basis.Under(last.from.Ref, s.Leaderless.Ref).MayInvent(); s.RestsOn != nil {
 			s.Leaderless = record.Place{}
@@ -172,10 +170,24 @@ func (q *analysis) lastLeader(s *State, last *leadership) {
 	s.Away = slices.DeleteFunc(s.Away, func(a Absence) bool { return a.Server == s.Leader })
 }
 
+// isOutageStale reports whether the logs go on long after the last sign that nobody leads, although a majority may run. In some systems,
+// a server without a leader says so again and again, but the election that ends it may be below the level of the logs.
+func (q *analysis) isOutageStale(s *State) bool {
+	if q.system.MissesLeader() == 0 {
+		return false
+	}
+	lastSign := timeOf(s.Leaderless)
+	for _, m := range q.servers {
+		lastSign = max(lastSign, m.alone.until())
+	}
+	return q.end.since(lastSign) > limit.Backoff && !q.majority(q.end, func(m *server) bool { return s.isAway(m.name) })
+}
+
 // isFollowed reports whether some log shows a server that runs at the end, and has not lost a leader whose own log is missing.
 func (q *analysis) isFollowed(s *State, leader *server) bool {
 	return slices.ContainsFunc(q.servers, func(m *server) bool {
-		return m != leader && len(m.own) > 0 && !s.isAway(m.name) && !m.aloneAt(q.end) && q.standingOf(m).Stance != Seeking
+		runs := len(m.own) > 0 && m.back == nil && !s.isAway(m.name) && !q.mayBeBackUnseen(m)
+		return m != leader && runs && !m.aloneAt(q.end) && q.standingOf(m).Stance != Seeking
 	})
 }
 
@@ -205,20 +217,25 @@ func (q *analysis) hasSeveralGroups() bool {
 }
 
 // mayLeadUnseen returns a server whose log is missing, and which may have succeeded a lost leader; or nil. In some systems, only the
-// winner logs an election. One of the others must have run on without trouble, and most must be there to vote. Or else none of the
-// logs is that of a member.
+// winner logs an election. One of the others must have run on without trouble, and most must be there to vote. Or else no log
+// shows a member that runs.
 func (q *analysis) mayLeadUnseen(s *State, last *leadership) *server {
-	isOut := func(m *server) bool { return s.isAway(m.name) || m.aloneAt(q.end) }
+	hasEndedLog := func(m *server) bool { return slices.Contains(s.EndedLogs, m.name) }
+	isLogged := func(m *server) bool { return m.log != nil && !hasEndedLog(m) }
+	isOut := func(m *server) bool { return s.isAway(m.name) || m.aloneAt(q.end) && !hasEndedLog(m) }
 	mayFollow := func(m *server) bool {
-		return m.log != nil && !isOut(m) && timeOf(m.log.Last) > timeOf(last.lostAt).plus(limit.Round)
+		return isLogged(m) && !isOut(m) && timeOf(m.log.Last) > timeOf(last.lostAt).plus(limit.Round)
 	}
-	isLoggedMember := func(m *server) bool { return m.log != nil && !m.removedAt(q.end) }
-	mayMissIt := slices.ContainsFunc(q.servers, mayFollow) || !slices.ContainsFunc(q.servers, isLoggedMember)
+	isWitness := func(m *server) bool {
+		return isLogged(m) && !m.removedAt(q.end) && (s.EndedLogs == nil || !s.isAway(m.name))
+	}
+	mayMissIt := slices.ContainsFunc(q.servers, mayFollow) || !slices.ContainsFunc(q.servers, isWitness)
 	if !last.outage || q.majority(q.end, isOut) || !mayMissIt {
 		return nil
 	}
 	for _, m := range q.servers {
-		if m.log == nil && m != last.leader && !isOut(m) && !m.removedAt(q.end) {
+		mayLead := hasEndedLog(m) || m.log == nil && m != last.leader
+		if mayLead && !isOut(m) && !m.removedAt(q.end) {
 			return m
 		}
 	}
@@ -274,7 +291,7 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 		g.Group = last.group.Name
 	}
 	seeksLeader := func(m *server) bool {
-		return m != last.leader && m.alone.anyBetween(last.from.at().plus(limit.Settling), forever) && m.aloneAt(q.end)
+		return m != last.leader && m.back == nil && m.alone.anyBetween(last.from.at().plus(limit.Settling), forever) && m.aloneAt(q.end)
 	}
 	restarted := last.leader.starts.anyBetween(last.from.at().plus(limit.ClockSlack), forever)
 	switch {
@@ -326,23 +343,4 @@ func (s *Analysis) findTroubles(end instant) {
 			s.State.Ongoing = append(s.State.Ongoing, m)
 		}
 	}
-}
-
-// fullDatabase returns the last complaint that a database has reached its quota, or nil if a line has cleared that alarm since.
-// It is one alarm for the whole cluster.
-func fullDatabase(moments []*record.Moment) (full *record.Moment) {
-	var cleared instant
-	for _, m := range moments {
-		if m.Kind != record.Troubled || m.Complaint.Repair != spec.RepairQuota {
-			continue
-		}
-		cleared = max(cleared, timeOf(record.OverAt(m.Complaint)))
-		if full == nil || timeOf(m.Complaint.Until) > timeOf(full.Complaint.Until) {
-			full = m
-		}
-	}
-	if full != nil && timeOf(full.Complaint.Until) <= cleared {
-		return nil
-	}
-	return full
 }

@@ -22,6 +22,9 @@ func (q *analysis) removals(s *server) {
 			open = q.open(Removed, s, e.Place, Stated)
 			open.Detail = Removal{}
 			open.Next = Step{Task: afterRemoval(e.Note.Of), Voters: e.Note.Of}
+			if e.peer == nil && s.starts.anyBetween(e.at(), forever) { // it was told so, and has tried again
+				open.Next.Task = q.taskOfRemoved(open.Next.Task)
+			}
 			open.cite(e.Place, RemovesIt)
 		case e.Kind == record.Added && open != nil:
 			open.To = e.Place
@@ -33,6 +36,14 @@ func (q *analysis) removals(s *server) {
 			open = nil
 		}
 	}
+}
+
+// taskOfRemoved returns the task for a server that was removed and runs again, which is the usual one unless its data keeps it out.
+func (q *analysis) taskOfRemoved(usual Task) Task {
+	if q.system.RemovesForGood() {
+		return RejoinEmpty
+	}
+	return usual
 }
 
 // afterRemoval returns the task for a cluster that has lost a member. voters is 0 if their number is not known.

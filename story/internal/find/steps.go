@@ -59,6 +59,7 @@ const (
 
 	WhoStoppedIt
 	WhyCrashed
+	WhyKilled
 	WhyEnded
 	AskSupervisor
 	GetEarlierLog
@@ -77,6 +78,7 @@ const (
 	MindVoters
 	CheckReturn
 	CompareID
+	RejoinEmpty
 	FindNewcomer
 	CheckName
 	CheckCertificates

@@ -43,6 +43,12 @@ const (
 	// Joining is how long a new member may take until the others reach it.
 	Joining = Minute
 
+	// SlowWrite is the election timeout of etcd. A follower that takes as long for a write answers its leader too late.
+	SlowWrite = Second
+
+	// Looping is how far back the crashes of a loop may lie. Kubernetes waits up to five minutes before each start.
+	Looping = 20 * Minute
+
 	// StaleLine is the age at which the last line of a process no longer says when it ended.
 	StaleLine = 5 * Minute
 )

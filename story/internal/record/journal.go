@@ -98,6 +98,8 @@ const (
 	DroppedLines
 	HeldRevision
 	DroppedEntries // it cuts off the end of its log
+	Exited         // its supervisor says that the process has ended
+	Mended         // it has taken a step of a repair, after which the trouble may still go on
 )
 
 // Observation is a line that says something about a process, or a run of such lines.

@@ -91,6 +91,9 @@ func (w *Watch) transition(l *Lane, a *kraft.Action) {
 	if from := &a.From; from.Name == kraft.Unattached && from.HasEpoch && from.Epoch == 0 && to.HasLeader && to.Leader != l.ID {
 		w.record(l, Observation{Kind: HeardOthers}) // a new node has learned of its first leader
 	}
+	if a.From.Name == kraft.Follower && to.Name == kraft.Follower && a.From.Epoch == to.Epoch {
+		w.record(l, Observation{Kind: HeardOthers}) // it has taken new endpoints from its leader
+	}
 	if from := &a.From; from.HasEpoch && from.HasLeader && from.Leader != l.ID {
 		w.leads(from.Leader, from.Epoch, false, false)
 	}

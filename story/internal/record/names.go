@@ -84,6 +84,20 @@ func (w *Watch) Addresses(x ServerRef) (all []string) {
 	return all
 }
 
+// LatestAddresses returns the last address that the lines give to each server, by its label.
+func (w *Watch) LatestAddresses() map[string]string {
+	latest := make(map[string]string)
+	if w.Groups == nil {
+		return latest
+	}
+	for _, tie := range w.Groups.Ties() {
+		if tie.Address != "" {
+			latest[w.Groups.Label(cmp.Or(tie.ID, tie.Name, tie.Log, tie.Address))] = tie.Address
+		}
+	}
+	return latest
+}
+
 // Knows reports whether a name is that of a server, as far as the lines say.
 func (w *Watch) Knows(x ServerRef) bool {
 	if x.ID != spec.Nil || w.Groups == nil {

@@ -62,7 +62,7 @@ var observationKinds = map[spec.NoteKind]ObservationKind{
 	spec.HearsNewer: HeardOthers, spec.HearsLater: HeardOthers,
 	spec.SlowDisk: DiskWasSlow, spec.Overdue: WasOverdue, spec.Misconfigured: SettingWrong, spec.Because: NamedError,
 	spec.Restored: WasRestored, spec.RollsBack: RolledBack, spec.Suspends: Suspended, spec.Resumes: Resumed, spec.LinesDropped: DroppedLines,
-	spec.HoldsRevision: HeldRevision,
+	spec.HoldsRevision: HeldRevision, spec.Exits: Exited,
 }
 
 // recordNote adds a note to the journal. It reports whether the line only continues the one before it.
@@ -114,6 +114,10 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 		}
 		if l != nil && n.Term > 0 {
 			w.recordTerm(l, n.Term, false)
+		}
+	case spec.Overcomes:
+		if n.Symptom {
+			add(Mended)
 		}
 	case spec.CountsVoters:
 		w.process().Voters = n.Of

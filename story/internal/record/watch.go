@@ -66,6 +66,8 @@ type Watch struct {
 	ClockError func(log string) (err int64, measured bool) `state:"-"`
 	// ClockSince returns the time from which on ClockError holds for a log. If it is nil, that holds for all lines.
 	ClockSince func(log string) int64 `state:"-"`
+	// Skewed reports whether the clocks of the logs are known to disagree by now. It may be nil.
+	Skewed func() bool `state:"-"`
 	// Groups know the names of the servers. It may be nil.
 	Groups *spec.Groups
 

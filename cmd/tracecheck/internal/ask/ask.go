@@ -52,6 +52,8 @@ type Options struct {
 	TLS     *tls.Config   // nil leaves it to the environment
 	Timeout time.Duration // no further round begins after it
 
+	Met *Met // is used and updated if a cluster is asked again and again; otherwise nil
+
 	Judge func(answers []byte) Outlook
 	Note  func(string) // is told of the progress; may be nil
 }
@@ -68,6 +70,8 @@ type session struct {
 	key    []byte // of the digests
 
 	endpoints        map[string]endpoint // by host
+	recalled         []string            // see [Met]; none of them is among the hosts
+	roleName         string              // see [session.acceptName]
 	mayDropTLS       bool                // only the environment asks for it, and there is no login to protect
 	lacksCertificate atomic.Bool         // a server has asked for the client's, and there is none
 
@@ -86,7 +90,6 @@ type session struct {
 type member struct {
 	asked.Member
 	id      string
-	peer    string   // its address for Raft; may be empty
 	listens bool     // something answers at its host, but could not be asked
 	hosts   []string // at which it may answer
 }
@@ -108,6 +111,7 @@ func Ask(ctx context.Context, system *systems.System, o Options) ([]byte, error)
 	for _, host := range s.Hosts {
 		s.learn(host, named, false)
 	}
+	s.recall()
 	defer s.disconnect()
 	end := time.Now().Add(s.Timeout)
 	const mostIncomplete = 3 // rounds in which a request fails
@@ -131,6 +135,7 @@ func Ask(ctx context.Context, system *systems.System, o Options) ([]byte, error)
 			incomplete++
 		}
 		answers = s.answers()
+		s.remember()
 		alone := len(s.members) < 2 && !failed
 		if alone || s.lacksMember() || incomplete == mostIncomplete || time.Until(end) < pause || s.Judge(answers) != Undecided {
 			return answers, nil

@@ -20,7 +20,11 @@ import (
 
 // checked returns the exit status for an argument, and what would be said.
 func checked(t *testing.T, arg string) (code int, said string) {
-	list, err := source.Resolve(t.Context(), []string{arg}, source.Settings{})
+	return checkedWith(t, arg, source.Settings{})
+}
+
+func checkedWith(t *testing.T, arg string, settings source.Settings) (code int, said string) {
+	list, err := source.Resolve(t.Context(), []string{arg}, settings)
 	if err != nil {
 		return 3, err.Error()
 	}
@@ -144,6 +148,19 @@ func TestAMemberThatIsDownPreventsAPass(t *testing.T) {
 		c.servers[1].Close()
 		expect(t, c.address(), 3, "refused")
 	})
+}
+
+func TestFollowingOutlivesTheNamedMember(t *testing.T) {
+	c := newCluster(t, "etcd", false)
+	address, following := "etcd://"+c.host(2), source.Settings{Poll: &source.Poll{}}
+	code, said := checkedWith(t, address, following)
+	require.Equal(t, 0, code, said)
+	c.servers[2].Close()
+	expect(t, address, 3, "refused")
+	for range 2 {
+		_, said = checkedWith(t, address, following)
+		require.Contains(t, said, "degraded: n3 ")
+	}
 }
 
 func TestAServerThatAutopilotHasRemovedPreventsAPass(t *testing.T) {

@@ -67,7 +67,7 @@ func (s *session) guess(address string, secure bool) (hosts []string) {
 func (s *session) acceptName(name string) {
 	if s.byRole == nil && s.TLS != nil && s.TLS.RootCAs != nil && s.TLS.ServerName == "" {
 		config := s.TLS.Clone()
-		config.ServerName = name
+		config.ServerName, s.roleName = name, name
 		s.byRole = newClient(config, nil)
 	}
 }

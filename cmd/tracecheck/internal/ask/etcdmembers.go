@@ -45,7 +45,7 @@ func (e *etcd) findMembers() error {
 		return e.withoutList(err)
 	}
 	for _, m := range membersOf(list) {
-		own := &member{id: hexID(m.ID), Member: asked.Member{Name: cmp.Or(m.Name, hexID(m.ID)), Learner: m.Learner}}
+		own := &member{id: hexID(m.ID), Member: asked.Member{Name: cmp.Or(m.Name, hexID(m.ID)), Peer: strings.Join(m.Peers, ","), Learner: m.Learner}}
 		for _, client := range m.Clients {
 			if u, err := url.Parse(client); err == nil && strings.HasPrefix(u.Scheme, "http") {
 				secure := u.Scheme == "https"

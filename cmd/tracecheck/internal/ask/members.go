@@ -11,9 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/asked"
 )
 
-// firstAnswer asks the given hosts in turn, until one answers.
+// firstAnswer asks the given hosts in turn, and then those of the members that were met before, until one answers.
 func (s *session) firstAnswer(ask func(host string) error) (first error) {
-	for _, host := range s.Hosts {
+	for _, host := range slices.Concat(s.Hosts, s.recalled) {
 		err := ask(host)
 		if err == nil {
 			return nil
@@ -68,7 +68,7 @@ func (s *session) locate(identify func(host string) (member, error)) error {
 			continue
 		}
 		m.Host, m.Named, s.members = hosts[i], i < len(s.Hosts), append(s.members, m)
-		if m.Name == m.peer && m.Name != s.survey.Leader {
+		if m.Name == m.Peer && m.Name != s.survey.Leader {
 			m.Name = cmp.Or(at(m.Host).Name, m.Name)
 		}
 	}

@@ -32,6 +32,11 @@ func askNATS(s *session) error {
 	for _, host := range s.Hosts {
 		failures[host] = n.visit(host)
 	}
+	for _, host := range s.recalled {
+		if len(s.members) == 0 {
+			_ = n.visit(host) // if none answers, the error of the named host says most
+		}
+	}
 	if len(s.members) == 0 {
 		return failures[s.Hosts[0]]
 	}

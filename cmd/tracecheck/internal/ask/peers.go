@@ -42,7 +42,7 @@ func (v *servers) addPeer(id, name, address string, votes bool) *member {
 	if name == "" || name == "(unknown)" { // gossip has forgotten it
 		name = address
 	}
-	m := &member{id: id, peer: address, hosts: v.guess(address, false), Member: asked.Member{Name: name, Learner: !votes}}
+	m := &member{id: id, hosts: v.guess(address, false), Member: asked.Member{Name: name, Peer: address, Learner: !votes}}
 	v.met = append(v.met, m)
 	return m
 }
@@ -135,7 +135,7 @@ func (v *servers) isServer(host string) (bool, error) {
 		return self.Get(v.id).Str != "", err
 	}
 	leader, err := v.get(host, leaderPath)
-	isLeader := func(m *member) bool { return m.peer != "" && m.peer == leader.Str }
+	isLeader := func(m *member) bool { return m.Peer != "" && m.Peer == leader.Str }
 	return leader.Raw == `""` || slices.ContainsFunc(v.met, isLeader), err
 }
 
@@ -170,11 +170,11 @@ func (v *servers) knock() {
 		if m.State != "" || m.listens {
 			continue
 		}
-		connection, err := (&net.Dialer{Timeout: connecting}).DialContext(v.ctx, "tcp", m.peer)
+		connection, err := (&net.Dialer{Timeout: connecting}).DialContext(v.ctx, "tcp", m.Peer)
 		if err == nil {
 			connection.Close()
 		} else if !isOnServer && v.survey.Leader == "" || errors.Is(err, syscall.ECONNREFUSED) {
-			m.State, m.Why = asked.Silent, "did not answer (nor does its Raft port "+m.peer+")"
+			m.State, m.Why = asked.Silent, "did not answer (nor does its Raft port "+m.Peer+")"
 		}
 	}
 }

@@ -29,7 +29,7 @@ func (l *List) addMembers(ctx context.Context, arg string, s Settings) error {
 	switch {
 	case s.Follow:
 		err = errors.New("with --follow it must be the only argument; follow the logs in another process")
-	case a.options.Has("every") && !s.Polls:
+	case a.options.Has("every") && s.Poll == nil:
 		err = errors.New("every= needs --follow")
 	case slices.Contains(l.asked, system):
 		err = errors.New("name one cluster of a system at a time, with commas between its hosts")
@@ -40,6 +40,9 @@ func (l *List) addMembers(ctx context.Context, arg string, s Settings) error {
 	l.asked = append(l.asked, system)
 	o.Judge = func(answers []byte) ask.Outlook { return outlook(ctx, answers) }
 	o.Note = s.Note
+	if s.Poll != nil {
+		o.Met = &s.Poll.met
+	}
 	folder := a.options.Get("keep")
 	if folder != "" {
 		if err := os.MkdirAll(folder, 0o700); err != nil {
@@ -108,6 +111,8 @@ func (a *address) duration(key string, usual time.Duration) (time.Duration, erro
 type Poll struct {
 	Address, Name string // with and without its options
 	Every         time.Duration
+
+	met ask.Met
 }
 
 // PollOf returns what --follow asks; nil unless the only argument names the members of a cluster.
@@ -123,7 +128,7 @@ func PollOf(args []string) (*Poll, error) {
 	if err != nil {
 		return nil, wrong(fmt.Errorf("%s: %w", a.name, err))
 	}
-	return &Poll{args[0], a.name, every}, nil
+	return &Poll{Address: args[0], Name: a.name, Every: every}, nil
 }
 
 // outlook checks the answers so far, to learn whether more are needed.

@@ -22,10 +22,10 @@ import (
 // Settings say how the arguments are read.
 type Settings struct {
 	Stdin  io.Reader
-	Follow bool // files and folders are followed
-	Live   bool // a pipe may never end
-	Saves  bool // what is followed keeps a state
-	Polls  bool // the argument is that of a [Poll]
+	Follow bool  // files and folders are followed
+	Live   bool  // a pipe may never end
+	Saves  bool  // what is followed keeps a state
+	Poll   *Poll // that has the argument; usually nil
 
 	Written []string     // files and folders that the run writes, and so never reads
 	Note    func(string) // is told how far the asking of a cluster has come, and when a topic waits for its broker; may be nil
