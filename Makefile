@@ -70,7 +70,7 @@ test-health: ## hurt real clusters that are set up as in production, and act on 
 	cd internal/dev/lab && go test -count=1 -v -timeout 0 ./health -run TestHealth $(HEALTH)
 
 PIPES ?= -parallel 4
-test-pipes: ## pipe the logs of real etcd through faults, and paste the list of peers of real Vault (needs Linux and root); PIPES='-scenes quota'
+test-pipes: ## pipe the logs of real etcd and Consul through faults, and paste the list of peers of real Vault (needs Linux and root); PIPES='-scenes quota'
 	cd internal/dev/lab && go test -count=1 -v -timeout 0 ./health -run 'TestPipe|TestPeerList' $(PIPES)
 
 REPAIRS ?= -systems all

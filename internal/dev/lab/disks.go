@@ -2,9 +2,12 @@ package lab
 
 import (
 	"errors"
+	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"go.etcd.io/bbolt"
 )
@@ -66,4 +69,22 @@ func (c *Cluster) ChangeValueIn(n int, database string) {
 		return revisions.Put(slices.Clone(revision), changed)
 	})
 	c.fail(errors.Join(err, db.Close()))
+}
+
+// SlowDisk makes each sync of server n take some time longer, until its process ends. It needs strace.
+func (c *Cluster) SlowDisk(n int, delay time.Duration) {
+	server := c.living(n)
+	if server == nil {
+		return
+	}
+	if _, err := exec.LookPath("strace"); err != nil {
+		c.fail(apt("", "install", "-y", "--no-install-recommends", "strace"))
+	}
+	c.Truth.Saw("each sync of n%d takes %v longer", n, delay)
+	inject := fmt.Sprintf("inject=fsync,fdatasync:delay_enter=%d", delay.Microseconds())
+	pid := fmt.Sprint(server.cmd.Process.Pid)
+	tracer, err := c.spawn(exec.Command("strace", "-f", "-qq", "-o", os.DevNull, "-e", "trace=fsync,fdatasync", "-e", inject, "-p", pid), 0, nil)
+	if c.fail(err); err == nil {
+		c.helpers = append(c.helpers, tracer)
+	}
 }

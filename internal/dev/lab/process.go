@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -19,6 +20,7 @@ import (
 type process struct {
 	cmd    *exec.Cmd
 	done   chan struct{}
+	offset int         // where its lines begin in the log of its server
 	ending atomic.Bool // the lab has told it to end
 	paused atomic.Bool
 	told   sync.Map // each incidenttest.Leadership that the truth has of this life
@@ -113,6 +115,19 @@ func (c *Cluster) process(n int) *process {
 // Running reports whether the process of server n exists. It may be paused.
 func (c *Cluster) Running(n int) bool { return c.process(n).running() }
 
+// LogOffset returns where the lines of the last process of server n begin in its log.
+func (c *Cluster) LogOffset(n int) int { return c.process(n).offset }
+
+// ExitStatus returns how the last process of server n has ended, as a shell would say it. It waits for that end.
+func (c *Cluster) ExitStatus(n int) int {
+	p := c.process(n)
+	<-p.done
+	if status := p.cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
+		return 128 + int(status.Signal())
+	}
+	return p.cmd.ProcessState.ExitCode()
+}
+
 // Start starts servers, and unseals those of Vault. It does not wait for them to join.
 func (c *Cluster) Start(servers ...int) {
 	for _, n := range servers {
@@ -160,6 +175,10 @@ func (c *Cluster) newLife(n int, flags []string) error {
 		return err
 	}
 	defer log.Close()
+	offset, err := log.Seek(0, io.SeekEnd)
+	if err != nil {
+		return err
+	}
 	cmd.Args = append(append(cmd.Args, c.Flags...), flags...)
 	if c.Adjust != nil {
 		if err := c.Adjust(n, cmd); err != nil {
@@ -173,6 +192,7 @@ func (c *Cluster) newLife(n int, flags []string) error {
 	if err != nil {
 		return err
 	}
+	p.offset = int(offset)
 	c.mu.Lock()
 	c.processes[n] = p
 	c.mu.Unlock()

@@ -2,11 +2,11 @@ package health
 
 import (
 	"bufio"
-	"bytes"
+	"flag"
 	"fmt"
 	"io"
 	"maps"
-	"os"
+	"math/rand"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -25,19 +25,45 @@ type pipeScene struct {
 	play   func(c *lab.Cluster, leader int, followers []int) []int
 	want   string // empty if the cluster must never be called down
 	within time.Duration
+	only   string // the name of the system for which it is played; empty for all
 }
 
 const isDown, isDegraded = "The cluster is down", "The cluster is degraded"
 
 var pipeScenes = []pipeScene{
-	{"follower-killed", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Kill, f[0]) }, isDegraded, 15 * time.Second},
-	{"follower-paused", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Pause, f[0]) }, isDegraded, 15 * time.Second},
-	{"leader-killed", func(c *lab.Cluster, leader int, _ []int) []int { return do(c.Kill, leader) }, isDegraded, 15 * time.Second},
-	{"followers-killed", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Kill, f...) }, isDown, 10 * time.Second},
-	{"followers-paused", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Pause, f...) }, isDown, 10 * time.Second},
-	{"majority-killed", func(c *lab.Cluster, leader int, f []int) []int { return do(c.Kill, leader, f[0]) }, isDown, 10 * time.Second},
-	{"quota", exceedQuota, "has reached its quota", 5 * time.Second},
-	{"rolling-restart", func(c *lab.Cluster, _ int, _ []int) []int { return restart(c, c.Stop, c.Members()...) }, "", 0},
+	{"follower-killed", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Kill, f[0]) }, isDegraded, 15 * time.Second, ""},
+	{"follower-paused", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Pause, f[0]) }, isDegraded, 15 * time.Second, ""},
+	{"leader-killed", func(c *lab.Cluster, leader int, _ []int) []int { return do(c.Kill, leader) }, isDegraded, 15 * time.Second, ""},
+	{"followers-killed", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Kill, f...) }, isDown, 10 * time.Second, ""},
+	{"followers-paused", func(c *lab.Cluster, _ int, f []int) []int { return do(c.Pause, f...) }, isDown, 10 * time.Second, ""},
+	{"majority-killed", func(c *lab.Cluster, leader int, f []int) []int { return do(c.Kill, leader, f[0]) }, isDown, 10 * time.Second, ""},
+	{"all-killed", func(c *lab.Cluster, _ int, _ []int) []int { return do(c.Kill, c.Members()...) }, isDown, 30 * time.Second, ""},
+	{"slow-disk", slowDisk, isDegraded, 15 * time.Second, "etcd"},
+	{"slow-disk", slowDisk, "", 0, "consul"}, // heartbeats bypass the disk, so the leader misses it late or never
+	{"quota", exceedQuota, "has reached its quota", 5 * time.Second, "etcd"},
+	{"rolling-restart", restartInTurn, "", 0, ""},
+}
+
+var rollingRestarts = flag.Int("rolling-restarts", 10, "how often TestPipe restarts all servers in turn")
+
+// patience returns how soon the scene must be announced. Only etcd's elections are known to be short, and tracecheck waits for one.
+func (s pipeScene) patience(system *lab.System) time.Duration {
+	if system.Name == "etcd" {
+		return s.within
+	}
+	return max(s.within, 15*time.Second)
+}
+
+func slowDisk(c *lab.Cluster, _ int, followers []int) []int {
+	c.SlowDisk(followers[0], 3*time.Second)
+	return followers[:1]
+}
+
+// restartInTurn restarts all servers once. It begins with any of them, so the leader's turn may be the first or the last.
+func restartInTurn(c *lab.Cluster, _ int, _ []int) []int {
+	order := c.Members()
+	rand.Shuffle(len(order), func(i, k int) { order[i], order[k] = order[k], order[i] })
+	return restart(c, c.Stop, order...)
 }
 
 // exceedQuota raises the alarm with one value that is larger than the quota. The database stays small, so later writes get as far as
@@ -64,13 +90,19 @@ func (r run) expectAlarm() {
 
 var showsQuota = regexp.MustCompile(`NOSPACE|no space|space exceeded|exceeded backend quota`)
 
-// TestPipe pipes the logs of a real etcd through tracecheck, as `docker compose logs -f` does: whole, and as with --tail 0.
+// TestPipe pipes the logs of real clusters through tracecheck, in each of the [deliveries].
 func TestPipe(t *testing.T) {
 	program := lab.Tracecheck(t)
-	for _, system := range chosenOf(lab.Etcd34, lab.Etcd36) {
-		for _, s := range slices.DeleteFunc(slices.Clone(pipeScenes), func(s pipeScene) bool { return !isChosen(*sceneNames, s.name) }) {
+	for _, system := range chosenOf(lab.Etcd34, lab.Etcd36, lab.Consul) {
+		for _, s := range pipeScenes {
+			if !isChosen(*sceneNames, s.name) || s.only != "" && s.only != system.Name {
+				continue
+			}
 			name := fmt.Sprintf("pipe-%s-%s", system, s.name)
-			o := lab.Options{System: system, Flags: []string{"--quota-backend-bytes", "1000000"}}
+			o := lab.Options{System: system}
+			if system.Name == "etcd" {
+				o.Flags = []string{"--quota-backend-bytes", "1000000"}
+			}
 			if *keep != "" {
 				o.Folder = filepath.Join(*keep, name)
 			}
@@ -84,7 +116,10 @@ func TestPipe(t *testing.T) {
 
 func (s pipeScene) try(r run) {
 	r.writeFor(8 * time.Second) // the peers take some seconds to agree on their version
-	pipes := []*pipe{r.pipe("whole", map[int][]byte{}), r.pipe("tail", r.logs())}
+	var pipes []*pipe
+	for _, d := range deliveries {
+		pipes = append(pipes, r.pipe(d))
+	}
 	r.writeFor(5 * time.Second)
 	leader := r.Leader()
 	s.play(r.Cluster, leader, r.Others(leader))
@@ -92,26 +127,43 @@ func (s pipeScene) try(r run) {
 	if s.name == "quota" {
 		r.expectAlarm()
 	}
+	for round := 1; s.name == "rolling-restart" && round < *rollingRestarts; round++ {
+		pipes = append(pipes, r.pipe(endsWithProcess)) // the streams of the earlier ones have ended
+		r.writeFor(3 * time.Second)
+		s.play(r.Cluster, 0, nil)
+	}
 	r.writeFor(40 * time.Second)
 	for _, p := range pipes {
-		said := p.close()
-		r.t.Logf("the %s pipe said:\n%s", p.name, said.since(played))
-		want, since := s.want, played
-		if s.name == "quota" {
-			since = p.sawQuota
+		s.judge(r, p, played)
+	}
+}
+
+// judge closes a pipe, and compares what it has said with the scene.
+func (s pipeScene) judge(r run, p *pipe, played time.Time) {
+	said := p.close()
+	r.t.Logf("the %s pipe said:\n%s", p.name, said.since(played))
+	want, since, within := s.want, played, s.patience(r.System)
+	switch {
+	case s.name == "quota":
+		since = p.sawQuota
+	case s.name == "slow-disk" && p.startsLate: // none of its lines names a leader, so the health is unknown
+		want = ""
+		if !said.first("The cluster works").IsZero() {
+			r.t.Errorf("the %s pipe counted on a slow member", p.name)
 		}
-		if p.name == "tail" && s.name == "followers-paused" { // it has only the leader's lines, which are those of one that is cut off
-			want = "The cluster may be down"
-		}
-		if first := said.first(want); want != "" && (first.IsZero() || first.Sub(since) > s.within) {
-			r.t.Errorf("the %s pipe did not say %q within %v", p.name, want, s.within)
-		}
-		if works := s.want == "" || s.want == isDegraded; works && slices.ContainsFunc(said, callsItDown) {
-			r.t.Errorf("the %s pipe called a working cluster down", p.name)
-		}
-		if line := said.repeated(); line != "" && s.want != "" {
-			r.t.Errorf("the %s pipe said twice: %s", p.name, line)
-		}
+	case s.name == "all-killed" && !p.tellsExit: // no line shows it
+		want = ""
+	case s.name == "followers-paused" && p.startsLate && r.System.Name == "etcd": // the leader's lines are those of one that is cut off
+		want = "The cluster may be down"
+	}
+	if first := said.first(want); want != "" && (first.IsZero() || first.Sub(since) > within) {
+		r.t.Errorf("the %s pipe did not say %q within %v", p.name, want, within)
+	}
+	if works := s.want == "" || s.want == isDegraded; works && slices.ContainsFunc(said, callsItDown) {
+		r.t.Errorf("the %s pipe called a working cluster down", p.name)
+	}
+	if line := said.repeated(); line != "" && s.want != "" {
+		r.t.Errorf("the %s pipe said twice: %s", p.name, line)
 	}
 }
 
@@ -121,7 +173,7 @@ func callsItDown(s saying) bool {
 
 // A pipe is a tracecheck that gets the lines of all servers as they are written.
 type pipe struct {
-	name    string
+	delivery
 	process *exec.Cmd
 	stop    chan struct{}
 	running sync.WaitGroup
@@ -130,19 +182,15 @@ type pipe struct {
 	sawQuota time.Time // when it got the first line that shows a full quota; zero if it has got none
 }
 
-// pipe starts one behind the beginnings of the logs that it is to skip.
-func (r run) pipe(name string, skipped map[int][]byte) *pipe {
-	p := &pipe{name: name, process: exec.Command(r.program, "check", "-"), stop: make(chan struct{})}
+func (r run) pipe(d delivery) *pipe {
+	p := &pipe{delivery: d, process: exec.Command(r.program, "check", "-"), stop: make(chan struct{})}
 	in, err := p.process.StdinPipe()
 	r.must(err)
 	out, err := p.process.StderrPipe()
 	r.must(err)
 	r.must(p.process.Start())
-	paths, offsets := map[int]string{}, map[int]int{}
-	for _, n := range r.Members() {
-		paths[n], offsets[n] = r.Log(n), len(skipped[n])
-	}
-	p.running.Go(func() { p.feed(in, paths, offsets) })
+	streams := d.attach(r)
+	p.running.Go(func() { p.feed(in, streams) })
 	p.running.Go(func() {
 		for lines := bufio.NewScanner(out); lines.Scan(); {
 			p.said = append(p.said, saying{time.Now(), lines.Text()})
@@ -151,18 +199,14 @@ func (r run) pipe(name string, skipped map[int][]byte) *pipe {
 	return p
 }
 
-func (p *pipe) feed(in io.Writer, paths map[int]string, offsets map[int]int) {
+func (p *pipe) feed(in io.Writer, streams []*stream) {
 	for {
-		for n, path := range paths {
-			text, _ := os.ReadFile(path) // the next round tries again
-			end := max(offsets[n], bytes.LastIndexByte(text, '\n')+1)
-			for line := range bytes.Lines(text[offsets[n]:end]) {
-				if p.sawQuota.IsZero() && showsQuota.Match(line) {
-					p.sawQuota = time.Now()
-				}
-				fmt.Fprintf(in, "etcd%d-1  | %s", n, line)
+		for _, s := range streams {
+			text := s.next()
+			if p.sawQuota.IsZero() && showsQuota.Match(text) {
+				p.sawQuota = time.Now()
 			}
-			offsets[n] = end
+			_, _ = in.Write(text) // the check may have been killed
 		}
 		select {
 		case <-p.stop:
