@@ -155,7 +155,8 @@ func messageOfWords(name string, all []string) Event {
 		return Event{Step: Dismiss}
 	case len(rest) > 0:
 		e = words().phrase(without(all, "send", "receive", "yes"))
-		if has("send") && e.Step.Topic() != NoTopic { // "sent step down" is a step of the receiver
+		mayBeOfPeer := has("send") || has("receive") && e.Step == BecomeLeader // "sent step down", "received election won"
+		if mayBeOfPeer && e.Step.Topic() != NoTopic {
 			e.Certainty = Likely
 		}
 	}

@@ -41,7 +41,8 @@ func TestCertainty(t *testing.T) {
 	}
 	for step, all := range map[string][]string{
 		"BecomeLeader": {"needs 1 more vote to become leader", "ready to become leader", "n2 elected leader n1 at term 2", "Leader elected",
-			"election won by n2", "became leader meanwhile", "became leader for g2", "won election ring=2", "[pre-vote] won election", "new leader elected"},
+			"election won by n2", "became leader meanwhile", "became leader for g2", "won election ring=2", "[pre-vote] won election", "new leader elected",
+			"received election won"},
 		"Timeout":            {"Election timeout: 212ms", "starting election timer", "start_election_timer", "starting election timeout"},
 		"BecomeFollower":     {"follower n2 stepped down", "sent step down", "peer stepped down"},
 		"VoteAccepted":       {"vote granted by n2", "vote granted from n2", "voted for me"},

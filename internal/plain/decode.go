@@ -195,13 +195,14 @@ func (d *decoder) steps(name string) adapters.Outcome {
 	d.beginElections()
 	d.followObserverRole()
 	d.takeNextTerm()
-	before := d.s.term
+	before, lastVote := d.s.term, max(d.s.voted, d.s.stood)
 	if l.event.IsMessage() {
 		d.message()
 	} else {
 		d.localStep()
 	}
 	d.keepOwnTerm(before)
+	d.keepOwnVote(lastVote)
 	d.testData()
 	switch {
 	case d.last != first:

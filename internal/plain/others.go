@@ -122,7 +122,8 @@ func (d *decoder) observeRole(term uint64) spec.State {
 // testVariables makes a likely step of the vote, the commit index and the log on a line. c has its term.
 func (d *decoder) testVariables(c spec.State) {
 	l, s := d.l, d.s
-	if l.event.Step != names.Unknown || l.hasPeer() && l.role == spec.UnknownRole { // they may well be those of a message
+	mayBeOfMessage := l.event.Step != names.Unknown && !l.event.Reads || l.hasPeer() && l.role == spec.UnknownRole
+	if mayBeOfMessage {
 		return
 	}
 	d.learnNumbering()

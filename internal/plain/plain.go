@@ -8,7 +8,7 @@
 // The decoder turns those into steps (decode.go). It remembers what each server has shown, because a name often leaves open
 // whose value it is, or whether that is from before the step. It has three ways to deal with a doubt (doubts.go):
 //
-//   - it leaves out a value that cannot break a rule;
+//   - it leaves out a value that cannot break a rule, but none that a documented or mapped line states (stated.go);
 //   - it marks a step as likely, so that a finding which needs the step is inconclusive;
 //   - it asks, if it cannot even make a step of the line. A question prevents a pass.
 package plain

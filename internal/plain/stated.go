@@ -68,6 +68,21 @@ func (d *decoder) takeNextTerm() {
 	}
 }
 
+// keepOwnVote adds the vote on a documented or mapped line, if no step has had it. A line in the middle of a step may show the vote of
+// an earlier term, but not once its server has voted in this one. lastVote is the last term in which its earlier lines have shown that.
+func (d *decoder) keepOwnVote(lastVote uint64) {
+	l, s := d.l, d.s
+	if !l.has(names.Vote) || !l.isStated() || lastVote != s.term {
+		return
+	}
+	c := inTerm(l.number[l.first(names.NewTerm, names.OwnTerm)])
+	d.showsVote(&c)
+	isNews := c.VotedFor != spec.Nil && c.VotedFor != s.vote
+	if isNews && c.CurrentTerm == s.term && !s.hasStopped {
+		d.step(spec.Observe, c)
+	}
+}
+
 // keepOwnLog adds the commit index and the end of the log on a documented or mapped line that has made no step.
 func (d *decoder) keepOwnLog() {
 	c := d.state()

@@ -193,8 +193,7 @@ func (d *decoder) stepDown(c spec.State, step names.Step) {
 	if d.mayShowOldTerm(c) && !d.mayHaveLostTerm(c.CurrentTerm) {
 		return // it is the term that the server has left
 	}
-	hasVotedInTerm := c.CurrentTerm == s.term && s.vote != spec.Nil && d.l.isStated() // so no vote can be left from an earlier one
-	if c.VotedFor != spec.Nil && !hasVotedInTerm || c.Role != spec.Follower && !d.holds(conventions.EveryMessage) {
+	if c.VotedFor != spec.Nil || c.Role != spec.Follower && !d.holds(conventions.EveryMessage) {
 		forget(&c, spec.HasVote)
 	}
 	forget(&c, spec.HasRole)
