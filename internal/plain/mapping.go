@@ -150,7 +150,7 @@ func (dict *dictionary) meaningOf(name string) meaning {
 		return meaning{event: own, title: withoutNumbers(name)}
 	}
 	e.Certainty = names.Stated
-	// A generated mapping (a draft, see scaffold.go) gives "ack_received" the same step as raft.tla's action, which promises a line
+	// A mapping that an earlier release has drafted gives "ack_received" the same step as raft.tla's action, which promises a line
 	// for each receipt. So that promise holds only if the program itself uses the name of the action, or if no draft can have chosen it.
 	if own.Step == e.Step {
 		e.OfSpec = own.OfSpec
