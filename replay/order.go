@@ -10,8 +10,9 @@ const onlyFalls = 4
 
 // falls counts how often terms and commit indexes decrease. If they rarely increase, the log is in reverse order.
 func (l *lines) falls(w *writer, was *shownState) {
+	isMergedByTime := l.group.Apart && l.undated.ref == 0
 	switch {
-	case w.counts && !l.searches(): // the numbers prove the order, so the server itself has gone back
+	case (w.counts || isMergedByTime) && !l.searches(): // the order is certain, so the server itself has gone back
 		return
 	case w.at.term < was.term:
 		l.fell++

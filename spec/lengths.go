@@ -62,6 +62,11 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
 	if showsHighest && isKnown {
 		m.noteCommitIndex(s, a)
+	} else if isKnown && a.Kind == ClientRequest {
+		m.datesEarlierCommit(s)
+	}
+	if showsHighest {
+		s.commitLacksTerm = !isKnown
 	}
 	s.highestCommit.raise(s.commit.Lo.N, s.commit.Lo.By)
 	end, isShown := a.After.LastIndex, a.After.Has&HasLastIndex != 0
@@ -113,4 +118,14 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 	if isNews && !isFact && !mayBeOfLaterTerm {
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: term, Tip: at, Index: at.Index, Known: at.Run != 0})
 	}
+}
+
+// datesEarlierCommit records a commit whose line had no term, once s appends an entry as leader. Terms never fall, so whatever lines are
+// missing, that commit is from the term of this entry or from an earlier one.
+func (m *Machine) datesEarlierCommit(s *server) {
+	if commit := s.highestCommit; s.commitLacksTerm && commit.N > s.commitFromVotes {
+		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.term.Lo.N, Tip: Tip{Index: commit.N}, Index: commit.N})
+		m.Facts[len(m.Facts)-1].Ref = commit.By.Ref
+	}
+	s.commitLacksTerm = false
 }

@@ -86,6 +86,8 @@ type server struct {
 	countedCommit uint64  // the highest commit index that it may have reached by counting, since it last won
 	stood         offered // the log with which it last stood for election; term 0 if no line shows that
 
+	commitLacksTerm bool // no line has shown in which term it had highestCommit
+
 	// Only with [Group.Implied].
 	candidacy    Message // the term and the log of its last election in which that log was known
 	resignedTerm uint64  // the last term that it has led, and in which it was a follower afterwards
