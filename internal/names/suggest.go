@@ -35,8 +35,14 @@ var suggestions = []struct {
 	{lazy.MustCompile(`\bappl(y|ied|ying|ies)\b`), Event{Step: Apply}},
 	{lazy.MustCompile(`\bcommit`), Event{Step: AdvanceCommit}},
 	{lazy.MustCompile(`\bappend|\bpropos`), Event{Step: Append}},
-	{lazy.MustCompile(`\b(restart|recover|restor|start|boot|load|init)`), Event{Step: Restart}},
+	{lazy.MustCompile(`^(\w+ ){0,2}` + starts + `( \w+){0,2}$|` + starts + `.*` + whatStarts + `|` + whatStarts + `.*` + starts), Event{Step: Restart}},
 }
+
+// An application starts many things. So a longer sentence is about a restart only if it names the server, or what that loads.
+const (
+	starts     = `\b(restart|recover|restor|start|boot|load|init)\w*`
+	whatStarts = `\b(raft|node|server|replica|member|peer|broker|instance|process|service|cluster|run|test|simul|follower|state|term|vot|log|wal|disk|stor|persist)`
+)
 
 // suggestedBy returns the step that some words of a sentence suggest.
 func suggestedBy(words string) Event {

@@ -42,7 +42,7 @@ func NewMapping(s Sections, firstIndex string) (Mapping, error) {
 		v := s.Events[name]
 		e := names.EventOf(v.Value)
 		if e.Step == names.Unknown && v.Value != e.String() {
-			return m, v.Errorf("unknown step %q; docs/json.md lists the steps, and ignore skips an event", v.Value)
+			return m, v.Errorf("unknown step %q; tracecheck help mapping lists the steps, and ignore skips an event", v.Value)
 		}
 		m.Events[name] = e
 	}
@@ -99,8 +99,9 @@ type pattern struct {
 }
 
 var (
-	digits  = lazy.MustCompile(`\d+`)
-	capture = lazy.MustCompile(`\\\{(\w+)\\\}`) // "{term}", once it is quoted for a regular expression
+	digits     = lazy.MustCompile(`\d+`)
+	numberOrID = lazy.MustCompile(`\b[0-9a-f]{8,}\b|\d+`)
+	capture    = lazy.MustCompile(`\\\{(\w+)\\\}`) // "{term}", once it is quoted for a regular expression
 )
 
 // withoutNumbers makes one name of the messages of a logger that differ only in their numbers.
@@ -204,7 +205,7 @@ var events = struct {
 func eventOf(name string) names.Event {
 	const mostCached, longest = 1 << 12, 400
 	name = name[:min(len(name), longest)]
-	general := digits().ReplaceAllString(name, "0")
+	general := numberOrID().ReplaceAllString(name, "0")
 	events.Lock()
 	defer events.Unlock()
 	e, cached := events.byName[general]

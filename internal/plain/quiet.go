@@ -14,7 +14,8 @@ import (
 )
 
 // In the log of an application, few lines are about Raft. A line is quiet if a logger has written it whole, and it has no word
-// that a step or a value of Raft needs. Such lines are counted without being parsed.
+// that a step or a value of Raft needs. Such lines are counted without being parsed. So are those that only happen to have such a
+// word; see idle.go.
 
 // wordsOfRaft are parts of those words.
 var wordsOfRaft = strings.Fields(`term epoch vote leader candidate follower elect campaign commit appl append entry entries index offset
@@ -26,6 +27,7 @@ var mayShowValues = lazy.MustCompile(`(?i)(term|epoch|index)\W{1,3}\d`)
 // quietLines implements [ingest.Words].
 type quietLines struct {
 	words ingest.Words // those of Raft, and the alarms and troubles that any log is searched for
+	idle  *idleLines
 }
 
 // QuietLines returns the test for the lines that need not be decoded.
@@ -43,7 +45,7 @@ func (m Mapping) quietLines() *quietLines {
 	if slices.ContainsFunc(words, func(word string) bool { return len(word) < shortest }) {
 		words = []string{"{"} // so every line is decoded
 	}
-	return &quietLines{adapters.NewWords(adapters.Vocabulary{Always: words, AnyCase: true})}
+	return &quietLines{adapters.NewWords(adapters.Vocabulary{Always: words, AnyCase: true}), newIdleLines(m)}
 }
 
 // words returns the texts of which a line that matters has at least one, in any letter case.
@@ -73,7 +75,7 @@ func longestWord(text string) string {
 }
 
 func (q *quietLines) Matter(line []byte) bool {
-	return !new(levelFinder).isWholeLogLine(line) || q.words.Matter(line)
+	return !new(levelFinder).isWholeLogLine(line) || q.words.Matter(line) && !q.idle.has(line)
 }
 
 // Quiet only looks at the words. Package ingest asks [quietLines.FormTest] about each line that it cuts out.
@@ -82,7 +84,7 @@ func (q *quietLines) Quiet(lines []byte) int { return q.words.Quiet(lines) }
 func (q *quietLines) FormTest() func(line []byte) bool { return new(levelFinder).isWholeLogLine }
 
 func (q *quietLines) Suited(lines []byte) ingest.Words {
-	return &quietLines{q.words.Suited(lines)}
+	return &quietLines{q.words.Suited(lines), q.idle}
 }
 
 // levelFinder remembers where the last line had its level, since a logger mostly writes it at the same place.

@@ -42,7 +42,9 @@ func (r *reader) readSentence() {
 	if !strings.Contains(sentence, " ") {
 		return
 	}
-	r.subject = onlyValue(names.WriterIn, sentence)
+	if r.subject = onlyValue(names.WriterIn, sentence); isNoServer().MatchString(r.subject) {
+		r.subject = ""
+	}
 	if r.event.Step == names.Apply && !r.isMapped {
 		r.applied = ofOneServer().ReplaceAllString(names.WriterIn().ReplaceAllString(sentence, ""), "")
 	}
@@ -108,7 +110,7 @@ func (r *reader) takeFromSentence(word, text string, hasRival bool) {
 
 // setFromText gives a key a value from the sentence, unless it has one, or cannot hold that text. It reports whether it did.
 func (r *reader) setFromText(k names.Key, text string) bool {
-	if r.has(k) || text == "" {
+	if r.has(k) || text == "" || k.Holds() == names.Name && isNoServer().MatchString(text) {
 		return false
 	}
 	switch k.Holds() {
@@ -126,3 +128,6 @@ func (r *reader) setFromText(k names.Key, text string) bool {
 	}
 	return r.has(k)
 }
+
+// isNoServer matches a class with the name of its server after it, such as the thread JvmPauseMonitor-n1, and a duration.
+var isNoServer = lazy.MustCompile(`^([A-Z][a-z]+){2,}-[A-Za-z]+\d|^[\d.]+[mun]?s$`)

@@ -33,9 +33,13 @@ func (j Recogniser) Understood(lines [][]byte) int {
 	}
 	n := min(1, adapter.Sniff(lines))
 	d := New(adapter, &spec.Groups{}, "", "log", lines)
+	counts := isStepOrNote
+	if adapter.OwnLog { // any text may show trouble, such as a stack trace beside the message
+		counts = mayBeStep
+	}
 	var a spec.Action
 	for i, line := range lines {
-		if isStepOrNote(d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a), &a) {
+		if counts(d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a), &a) {
 			n++
 		}
 	}

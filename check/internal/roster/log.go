@@ -115,7 +115,8 @@ func (l *Log) showsEnough() bool {
 	if len(l.writers) != 1 {
 		return len(l.writers) > 1
 	}
-	return l.steps >= HeadLines || l.namesItself() && len(l.groups.List) > 0 && l.groups.List[0].Servers() > 1
+	isNamed := l.namesItself() || l.Adapter.OwnLog && l.steps > 0 // many programs leave it to the file to name its server
+	return l.steps >= HeadLines || isNamed && len(l.groups.List) > 0 && l.groups.List[0].Servers() > 1
 }
 
 // readAll surveys the log to its end, and reports whether there was more to read.

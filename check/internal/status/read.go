@@ -36,7 +36,7 @@ func (Recogniser) Start(line []byte) int {
 	if at := startOfPeers(line); at >= 0 {
 		return at
 	}
-	if !hasMark(line) && !hasPortAndComma(line, 1) && !bytes.Contains(line, []byte(" ID ")) { // the patterns are slow, and need one of these
+	if !hasMark(line) && !hasCommasOfRow(line, 1) && !bytes.Contains(line, []byte(" ID ")) { // the patterns are slow, and need one of these
 		return -1
 	}
 	if key := ownKey.FindSubmatchIndex(line); key != nil {
@@ -67,12 +67,19 @@ func (Recogniser) Chosen() bool { return false }
 // marks are texts of which all status output has one, however it is wrapped. The default formats have only their commas. A mark must
 // be rare in logs, since a file that has one is searched with slow patterns.
 var marks = []string{
-	"Endpoint", "cluster_id", "server_id", "HashKV", "ENDPOINT", "PEER ADDRS", "of endpoint", "started, ", "tracecheck_answers",
+	"Endpoint", "cluster_id", "server_id", "HashKV", "ENDPOINT", "PEER ADDRS", "of endpoint", "tracecheck_answers",
 	"healthy: ", `"health":`, "unary invoker", "  Voter", "State Voter", `"protocol_version"`,
 }
 
 // MayBeIn reports quickly whether status output may be in a line.
-func MayBeIn(line []byte) bool { return hasMark(line) || hasPortAndComma(line, 3) }
+func MayBeIn(line []byte) bool {
+	return hasMark(line) || !bytes.HasPrefix(line, []byte(`{"`)) && hasCommasOfRow(line, 3)
+}
+
+// hasCommasOfRow reports whether a line may have a row of etcdctl's default format, which has commas between its values.
+func hasCommasOfRow(line []byte, fewestDigits int) bool {
+	return bytes.Contains(line, []byte("started, ")) || hasPortAndComma(line, fewestDigits)
+}
 
 var markSearch = sync.OnceValue(func() *adapters.Keywords { return adapters.NewKeywords(marks) })
 

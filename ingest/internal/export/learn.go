@@ -33,7 +33,10 @@ func NewParser(head [][]byte, f Fields) *Parser {
 	if f.Line == "" && f.Recogniser != nil {
 		p.learned.line = cmp.Or(c.understoodField(head, f.Recogniser), p.learned.line)
 		p.undecided = c.isAmbiguous() && c.understood == 0
-		if f.Host == "" && c.isOfLogger() && f.Recogniser.Understood(head[:min(len(head), Seen)]) >= c.understood {
+		readsBestWhole := func() bool {
+			return c.understood == 0 || f.Recogniser.Understood(head[:min(len(head), Seen)]) >= c.understood
+		}
+		if f.Host == "" && c.isOfLogger() && readsBestWhole() {
 			return &Parser{Fields: f, learned: learned{isTrace: true}}
 		}
 	}

@@ -29,6 +29,8 @@ var workloads = []workload{
 	{"MongoDB", 300, logs(mongodb, 1, plain)},
 	{"an application's JSON log", 100, logs(application, 3, joined)},
 	{"the same, ten times as long", 1000, logs(application, 3, joined)},
+	{"sentences with ids, in JSON", 100, logs(sentences, 3, plain)},
+	{"the same, by rows", 100, byRows(logs(sentences, 3, plain))},
 	{"etcd, three files", 300, logs(etcd, 3, plain)},
 	{"Consul, three files", 300, logs(consul, 3, plain)},
 	{"etcd, every third line a warning", 300, logs(etcdWithWarnings, 1, plain)},
@@ -39,6 +41,20 @@ var workloads = []workload{
 	{"etcd, gzip", 300, logs(etcd, 1, gzipped)},
 	{"a directory of small traces", 30, smallTraces},
 	{"--spec", 10, lockServer},
+}
+
+// byRows adds a mapping to the logs of [sentences].
+func byRows(write maker) maker {
+	const rows = `steps:
+  - Timeout: {message: "{server} became candidate in term {currentTerm}"}
+  - VoteAccepted: {message: "{server} voted for {candidateId} in term {currentTerm}"}
+  - BecomeLeader: {message: "{server} became leader in term {currentTerm}"}
+`
+	return func(folder string, size int) []string {
+		path := folder + ".yaml"
+		must(0, os.WriteFile(path, []byte(rows), 0o644))
+		return append(write(folder, size), "-m", path)
+	}
 }
 
 // allWorkloads adds the long trace, where it is at hand.

@@ -94,6 +94,8 @@ func (s *system) fill(line []byte, text string, at time.Time, number int, random
 			line = strconv.AppendInt(line, int64(number), 10)
 		case 'R':
 			line = strconv.AppendInt(line, random.Int64N(1<<16), 10)
+		case 'I':
+			line = fmt.Appendf(line, "%016x%016x", random.Uint64(), random.Uint64())
 		default:
 			line = append(line, '@', rest[0])
 		}

@@ -84,15 +84,15 @@ func ofSources(ctx context.Context, sources []check.Source) (string, error) {
 // setting matches the beginning of a key at the top of a mapping.
 var setting = lazy.MustCompile(`(?m)^\w`)
 
-// collect sorts the lines into kinds. It reads them as check does: unpacked, without what a collector has put around them, and
-// merged by their times.
+// collect sorts the lines into kinds. It reads them as check does: unpacked, and without what a collector has put around them.
 func collect(ctx context.Context, sources []check.Source) (*draft.Draft, error) {
 	events := check.Named(plain.Name)
 	reader := &adapters.Adapter{
 		Name: "draft", OwnLog: true, Sniff: events.Sniff,
 		New: func(groups *spec.Groups) adapters.Decoder { return &glance{Decoder: events.New(groups)} },
 	}
-	batch, err := check.Gather(ctx, sources, check.Options{Adapter: &check.Choice{Adapter: reader}, OnlyLogs: true, DecodeOnly: true, Serial: true})
+	o := check.Options{Adapter: &check.Choice{Adapter: reader}, OnlyLogs: true, DecodeOnly: true, Serial: true, Separate: true}
+	batch, err := check.Gather(ctx, sources, o)
 	if err != nil {
 		return nil, err
 	}
