@@ -95,7 +95,7 @@ var (
 		Breaks:  "n1.log names n2; n2.log and n2.json are both from n2 at the same time, and have different lines",
 		Allowed: "n1.log names n2, whose log is not given. Or: n2.log and a copy of it",
 		Causes:  "one server's log in two formats, the logs of two clusters in one directory, a clock without NTP",
-		Cite:    "docs/clusters.md",
+		Cite:    "tracecheck help clusters",
 	}
 	RecordsMissing = &spec.Rule{
 		ID: "Q16", Name: "records-missing",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -50,7 +51,7 @@ func (j *Job) explainUnknown(ctx context.Context, o Options, result Result, head
 		r.Story = nil
 		return result
 	}
-	help := "to check it against the rules, begin a mapping: tracecheck mapping new " + r.Trace
+	help := "to check it against the rules, begin a mapping: tracecheck mapping new " + advice.Log(r.Trace)
 	if a := head.Closest(); a != nil {
 		help += "; or try -a " + a.Name
 	}

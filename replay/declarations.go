@@ -16,7 +16,7 @@ import (
 func (t *trial) noteReading(s *Summary) {
 	g := t.group
 	if g.Plain && g.Index == 0 {
-		s.note("reading", strings.Join(g.Keys, ", ")+"; `tracecheck mapping new` writes this as a file to edit")
+		s.note("reading", strings.Join(g.Keys, ", "))
 		if learned := g.Conventions.Beyond(conventions.OfEvents); learned != "" {
 			s.note("logging", "conventions: "+learned)
 		}

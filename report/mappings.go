@@ -17,9 +17,8 @@ func (r *Report) isLeftToSummary(f *Finding, o TextOptions) bool {
 }
 
 func (r *Report) isAboutReading(f *Finding) bool {
-	isPlain := r.Groups != nil && len(r.Groups.List) > 0 && r.Groups.List[0].Plain
 	isRemark := f.Rule.ID == "Q04" || f.Rule.ID == "Q06" // a key or a line that occurs twice
-	return f.asksForMapping() || isPlain && isRemark
+	return f.asksForMapping() || r.isPlain() && isRemark
 }
 
 func (f *Finding) asksForMapping() bool { return strings.Contains(f.Message, conventions.SettledBy) }
@@ -44,11 +43,8 @@ func (w *writer) mappingQuestions(r *Report) {
 		w.mappingLines("", []string{answer})
 		asked = true
 	}
-	for _, a := range r.questions() {
-		asked = asked || a.Answers[0].Mapping != nil
-	}
-	if asked {
-		w.aspect("to answer", "Put such lines into a file, and check again with -m FILE. `tracecheck mapping new TRACE` drafts a whole mapping.")
+	if asked || slices.ContainsFunc(r.questions(), isForMapping) {
+		w.aspect("to answer", "Put such lines into a file, and check again with -m FILE. Or say what each line means, with: `"+r.draftCommand()+"`")
 	}
 }
 
@@ -63,12 +59,7 @@ func (w *writer) mappingLines(label string, lines []string) {
 // unknownEvents lists the events that show values of Raft, and that were taken for no step.
 func (w *writer) unknownEvents(r *Report) {
 	const most = 8
-	var titles []string
-	for _, reason := range r.Lines.Reasons {
-		if title, ok := strings.CutPrefix(reason.Name, conventions.UnknownEvent); ok {
-			titles = append(titles, `"`+title+`"`)
-		}
-	}
+	titles := r.unknownEvents()
 	if len(titles) > most {
 		titles = append(slices.Clip(titles[:most]), prose.Plural(len(titles)-most, "other"))
 	}

@@ -34,8 +34,10 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		return w.err
 	}
 	entries := w.opening(r.entries())
-	w.questions(r, o.Asked)
-	w.mappingQuestions(r)
+	if o.Verbose || !r.needsRows() {
+		w.questions(r, o.Asked)
+		w.mappingQuestions(r)
+	}
 	w.health(r, o.Verbose)
 	for k, e := range entries {
 		if !o.Verbose && e.incident != nil && r.wasPlanned(e.incident) {
@@ -56,12 +58,16 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
 	}
 	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && f.Unless == "" })
-	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
+	if r.needsRows() {
+		w.rowsAsNextStep(r)
+	} else if mayLackLines && s.Verdict == replay.Inconclusive && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), to rule out a missing line")
 	}
-	w.notes(r)
-	w.unknownEvents(r)
+	w.notes(r, o.Verbose)
 	w.unproved(r, o.Verbose)
+	if o.Verbose || s.Verdict == replay.Conforms { // an event that was not read may hide a fault
+		w.unknownEvents(r)
+	}
 	if o.Verbose {
 		w.otherUnexplained(r)
 		w.guessed(r, r.Assumed.Guesses(), len(r.Assumed))
@@ -79,8 +85,11 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	return w.err
 }
 
-func (w *writer) notes(r *Report) {
+func (w *writer) notes(r *Report, verbose bool) {
 	for _, note := range r.Summary.Notes {
+		if !verbose && r.isForVerbose(note) {
+			continue
+		}
 		if note.At != 0 && r.Place != nil {
 			note.Text = r.at(r.Place(note.At)) + ": " + note.Text
 		}

@@ -17,7 +17,7 @@ import (
 // line, where its name is like that of an action, and the others to be filled in.
 func Propose(specification string, actions []tla.Action, lines [][]byte) []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "# Which line of the log is which step of %s. docs/spec.md explains every key.\n", specification)
+	fmt.Fprintf(&b, "# Which line of the log is which step of %s. tracecheck help spec explains every key.\n", specification)
 	fmt.Fprintf(&b, "# The actions are: %s\n", listed(actions))
 	fmt.Fprintf(&b, "# Replace each '?' with the action, or with '-' if the line is no step. Use $NAME for what the pattern captures.\n")
 	fmt.Fprintf(&b, "spec: %s\n", specification)

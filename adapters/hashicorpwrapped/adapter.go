@@ -23,7 +23,7 @@ var Adapter = adapters.Adapter{
 	Title:  "hashicorp/raft, the event stream of a wrapper around its stores, transport and FSM",
 	Tested: "hashicorp/raft 1.8",
 	Doc: `Wrap the LogStore, StableStore, Transport, SnapshotStore and FSM that you give to
-raft.NewRaft, and print a line for each call; docs/adapters/hashicorp-wrapped.md has
+raft.NewRaft, and print a line for each call; tracecheck help hashicorp-wrapped has
 the lines. One file with all servers shows most; a file of one server shows what that
 server did.`,
 	Shows: shows,

@@ -20,7 +20,7 @@ var Adapter = adapters.Adapter{
 	Name:  "native",
 	Title: "tracecheck's own format, one JSON object per line",
 	Doc: `Write one JSON object for each step of your Raft: {"action":"Timeout","server":"n1",
-"after":{"currentTerm":2}}. Every field is optional. See docs/trace-format.md.`,
+"after":{"currentTerm":2}}. Every field is optional. See tracecheck help trace-format.`,
 	Shows: lineFacts,
 	Log: map[spec.Facts]string{
 		spec.ShowsTerm: "`currentTerm`", spec.ShowsRole: "`role`", spec.ShowsVote: "`votedFor`",

@@ -18,7 +18,7 @@ var Adapter = adapters.Adapter{
 	Title: "the RPCs of any Raft, one JSON object per call",
 	Doc: `Write one line when a call returns: {"from":"a","to":"b","request":{…},"reply":{…}}.
 The keys of the request and the reply are those of Figure 2, in any spelling. Further lines may say
-what each server applies, and which voters it counts. See docs/recorders.md.`,
+what each server applies, and which voters it counts. See tracecheck help recorders.`,
 	Shows: spec.ShowsSends,
 	Sniff: sniff,
 	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },

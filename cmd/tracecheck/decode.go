@@ -21,7 +21,7 @@ func newDecode(in *interrupt) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "decode FILE",
 		Short: "Show how tracecheck understood each line of a log",
-		Long: `Decode converts a log to tracecheck's own format (see docs/trace-format.md), with a line
+		Long: `Decode converts a log to tracecheck's own format (see tracecheck help trace-format), with a line
 for each step. KRaft steps and whole RPCs become text in "skip" lines. Other logs
 keep their verdict and rule. A line of plain JSON may become several steps.
 An alarm is no step, so it becomes a question that prevents a pass.`,

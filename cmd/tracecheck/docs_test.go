@@ -82,6 +82,9 @@ func commandPage(b *strings.Builder, c *cobra.Command) {
 	if about == "" {
 		about = c.Short + "."
 	}
+	if c.Name() == "check" {
+		about += "\n\n" + checkDetails
+	}
 	fmt.Fprintf(b, "\n## %s\n\n%s\n\n    %s\n", c.CommandPath(), strings.TrimSpace(about), c.UseLine())
 	if c.Example != "" {
 		fmt.Fprintf(b, "\nExamples:\n\n```\n%s\n```\n", unindent(c.Example))

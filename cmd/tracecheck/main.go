@@ -86,10 +86,9 @@ func newRoot(in *interrupt, stdout io.Writer) *cobra.Command {
 		Long: `tracecheck validates what a Raft or Kafka cluster did against the formal specification.
 It reads JSON traces, Kafka's metadata log and server logs, from files or stdin. It
 shows the first illegal step, with the earlier lines that prove it.`,
-		Example: `  tracecheck demo
-  tracecheck check n1.log n2.log n3.log
-  tracecheck timeline logs/
-  tracecheck explain V01`,
+		Example: theThreeUses + `
+  tracecheck mapping new test.log > rows.yaml   # draft the rows that say what its lines mean
+  tracecheck help start                         # read the first page of the manual`,
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true, SilenceUsage: true, DisableFlagsInUseLine: true,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -117,6 +116,9 @@ shows the first illegal step, with the earlier lines that prove it.`,
 	root.AddCommand(newCheck(in), newHunt(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(in), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
 	root.SetOut(stdout) // the command for completion keeps the writer that it is made with
 	root.InitDefaultCompletionCmd()
+	root.SetHelpCommand(newHelp())
+	root.InitDefaultHelpCmd()
+	groupCommands(root)
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {
 			c.Example = `  source <(tracecheck completion bash)

@@ -27,7 +27,7 @@ rows is a step of Raft and a line of the log with holes in it:
   steps:
     - BecomeLeader: "* [{server}] wins term {currentTerm}"
 
-check and decode take it with -m. docs/adapters/mapping.md explains it.`,
+check and decode take it with -m. tracecheck help mapping explains it.`,
 		Example: `  tracecheck mapping new raft.log > mapping.yaml
   tracecheck mapping test mapping.yaml raft.log
   tracecheck check -m mapping.yaml raft.log`,

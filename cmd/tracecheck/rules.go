@@ -81,7 +81,7 @@ func ruleNamed(name string) (*spec.Rule, error) {
 		}
 	}
 	if slices.Contains(hazards.Names, name) {
-		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and docs/report.md explains it", name)}
+		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and tracecheck help report explains it", name)}
 	}
 	if len(finders) > 0 {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a fault that the tests plant; it is found by %s", name, strings.Join(finders, ", "))}
@@ -193,7 +193,8 @@ func placeOf(r *spec.Rule) string {
 // shownBy says which logs a rule can judge. An invariant also holds single lines against each other.
 func shownBy(r *spec.Rule) string {
 	text := strings.Join(showing(r), ", ")
-	if text != "" && r.Invariant() {
+	isOfRaft := r.Needs != 0 && appliesTo(check.Named("json"), r)
+	if text != "" && (r.Invariant() || isOfRaft) {
 		text += "; in part by other logs"
 	}
 	return text

@@ -20,7 +20,7 @@ func newTLC(in *interrupt) *cobra.Command {
 		Long: `Tlc stands in for TLC in a script that validates traces: replace "java" by
 "tracecheck tlc". It ends with TLC's closing lines, and then explains the error.
 The specification finds its log as it does with TLC. It runs no command and
-writes no file. See docs/trace-specs.md.
+writes no file. See tracecheck help trace-specs.
 
 It obeys -config, -deadlock, -DTLA-Library, the directories of -cp, and a StateDeque,
 also where Java takes them from CLASSPATH, JAVA_TOOL_OPTIONS or JDK_JAVA_OPTIONS.

@@ -26,12 +26,42 @@ var checkPurposes = []purpose{
 	{"Set limits", []string{"memory", "max-files", "max-servers", "max-unpacked"}},
 }
 
-// groupFlags makes the help of a command list its flags by purpose.
-func groupFlags(c *cobra.Command, purposes []purpose) {
-	c.SetUsageFunc(func(c *cobra.Command) error {
-		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n\n%s", c.UseLine(), c.Example, usageByPurpose(c.LocalFlags(), purposes))
+// commonFlags are those of check that most people need.
+var commonFlags = []string{"mapping", "adapter", "whole-run", "voters", "follow", "output", "open", "verbose", "quiet"}
+
+// showCommonFlags makes the help of check list only those.
+func showCommonFlags(check *cobra.Command) {
+	check.SetUsageFunc(func(c *cobra.Command) error {
+		common := pflag.FlagSet{}
+		for _, name := range commonFlags {
+			common.AddFlag(c.Flags().Lookup(name))
+		}
+		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nCommon flags:\n%s\n", c.UseLine(), c.Example, common.FlagUsages())
+		c.Println("For all inputs, flags and exit statuses, run: tracecheck help check")
 		return nil
 	})
+}
+
+// commandGroups are the headings in the help of the program, and the commands below each.
+var commandGroups = []struct {
+	heading  string
+	commands []string
+}{
+	{"Check a recording or a live log:", []string{"check", "demo", "mapping", "decode"}},
+	{"Test your own Raft or specification:", []string{"hunt", "spec", "tlc"}},
+	{"Operate a cluster:", []string{"timeline", "survivors"}},
+	{"Look something up:", []string{"help", "explain", "rules", "adapters", "version", "completion"}},
+}
+
+func groupCommands(root *cobra.Command) {
+	for _, g := range commandGroups {
+		root.AddGroup(&cobra.Group{ID: g.heading, Title: g.heading})
+		for _, c := range root.Commands() {
+			if slices.Contains(g.commands, c.Name()) {
+				c.GroupID = g.heading
+			}
+		}
+	}
 }
 
 func usageByPurpose(all *pflag.FlagSet, purposes []purpose) string {

@@ -1,16 +1,21 @@
 package main
 
 import (
+	"io"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/manual"
 )
 
 // TestFlagsByPurpose: the help of check has each flag once, and only --help has no purpose.
 func TestFlagsByPurpose(t *testing.T) {
-	out, _, code := tracecheck(t, "check", "--help")
+	out, _, code := tracecheck(t, "help", "check")
 	require.Zero(t, code)
 	_, flags, _ := strings.Cut(out, checkPurposes[0].heading+":\n")
 	grouped, others, _ := strings.Cut(flags, "Other flags:\n")
@@ -18,4 +23,39 @@ func TestFlagsByPurpose(t *testing.T) {
 	newCheck(newInterrupt()).Flags().VisitAll(func(f *pflag.Flag) {
 		require.Regexp(t, `(?m)^ +(-\w, )?--`+f.Name+` `, grouped)
 	})
+}
+
+// TestShortHelp: check --help has only the common flags, and says where the others are.
+func TestShortHelp(t *testing.T) {
+	out, _, _ := tracecheck(t, "check", "--help")
+	require.Contains(t, out, "--mapping")
+	require.NotContains(t, out, "--max-files")
+	require.Contains(t, out, "tracecheck help check")
+	for _, c := range newRoot(newInterrupt(), io.Discard).Commands() {
+		require.NotEmpty(t, c.GroupID, c.Name())
+	}
+}
+
+// TestHintsNameTopics: each hint in a help text, a rule, an adapter or a page names a topic that the program has, and none names a file of docs/.
+func TestHintsNameTopics(t *testing.T) {
+	root := newRoot(newInterrupt(), io.Discard)
+	texts := []string{cliPage(), strings.SplitN(rulesPage(), "\n## ", 2)[1]}
+	for _, a := range check.Adapters() {
+		texts = append(texts, a.Doc)
+	}
+	require.NotContains(t, strings.Join(texts, "\n"), "docs/")
+	for _, topic := range manual.Topics() {
+		out, _, code := tracecheck(t, "help", topic)
+		require.Zero(t, code)
+		require.Regexp(t, `(?m)^# `, out, topic)
+		require.NotRegexp(t, `\]\([\w./-]+\.md|<!--`, out, topic)
+		texts = append(texts, out)
+	}
+	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
+	require.NotEmpty(t, hints)
+	for _, hint := range hints {
+		require.Contains(t, helpTopics(root), hint[1])
+	}
+	_, stderr, _ := tracecheck(t, "help", "jsno")
+	require.Contains(t, stderr, `did you mean "json"`)
 }

@@ -41,5 +41,13 @@ func Path(path string) string {
 	return path
 }
 
+// Log returns the name of a log in a report as an argument of tracecheck.
+func Log(name string) string {
+	if name == "<stdin>" {
+		return "-"
+	}
+	return Quote(Path(name))
+}
+
 // Prose returns a value for a sentence, in which a backquote would seem to begin a command.
 func Prose(value string) string { return strings.ReplaceAll(value, "`", `\x60`) }

@@ -16,7 +16,7 @@ var (
 		Breaks:  "the same line, with its time stamp, twice in a row",
 		Allowed: "two lines that differ in the time stamp only",
 		Causes:  "a collector that sends again after an error",
-		Cite:    "docs/trace-format.md, seq",
+		Cite:    "tracecheck help trace-format, seq",
 		Faults:  "D2",
 	}
 	MessageSent = &spec.Rule{
@@ -39,7 +39,7 @@ var (
 		Breaks:  "line 7 of server 2, then its line 9",
 		Allowed: "line 7 of server 2, line 4 of server 3, line 8 of server 2; a restart that counts from 1 again",
 		Causes:  "a log collector that drops lines under load, a file that was rotated away, two copies of one file",
-		Cite:    "docs/trace-format.md, seq",
+		Cite:    "tracecheck help trace-format, seq",
 		Faults:  "D1 D2 D6 D10",
 	}
 	TimeAdvances = &spec.Rule{
@@ -66,7 +66,7 @@ var (
 		Breaks:  "2 shows term 4, log 3, commit 3; then term 2, log 12, commit 10; then the first again, and so on",
 		Allowed: "2 shows term 5, then term 3, then term 5, with one and the same log; that is a fault of 2 (I06)",
 		Causes:  "parallel tests that write into one file, two processes with one name or one node id, logs of two clusters in one topic",
-		Cite:    "docs/trace-format.md, server and group",
+		Cite:    "tracecheck help trace-format, server and group",
 		Faults:  "D7 D8",
 	}
 	OldestLineFirst = &spec.Rule{
@@ -80,7 +80,7 @@ var (
 		Breaks:  "2 shows commit index 9, then 8, 7, 6, 5 and 4",
 		Allowed: "2 shows commit index 9, then 4, and continues from there; that is a fault of 2 (C06)",
 		Causes:  "a log exported newest first, cat n1.log n2.log n3.log, the pieces of a rotated log in the wrong order, one log twice, sort",
-		Cite:    "docs/trace-format.md, order",
+		Cite:    "tracecheck help trace-format, order",
 		Faults:  "D10",
 	}
 	UnknownServer = &spec.Rule{
@@ -92,7 +92,7 @@ var (
 		Breaks:  "the voters are 1, 2 and 3; 2 shows votedFor 0",
 		Allowed: "the voters are 1, 2 and 3; 2 shows votedFor null. Or: 4 joins, and 2 votes for it",
 		Causes:  "no vote written as 0, peers that are counted from 0 and servers from 1, an address in one place and an id in the other",
-		Cite:    "docs/trace-format.md, votedFor",
+		Cite:    "tracecheck help trace-format, votedFor",
 	}
 	ChangeHasLine = &spec.Rule{
 		ID: "Q14", Name: "change-has-its-line",
@@ -102,7 +102,7 @@ var (
 		Breaks:  "a follower of term 2 sends a heartbeat as leader of term 3; no line shows it becoming candidate or leader",
 		Allowed: "it becomes candidate of term 3, becomes leader, and sends a heartbeat",
 		Causes:  "a log file that was rotated away, a collector that drops lines under load",
-		Cite:    "docs/trace-format.md, rolesAnnounced",
+		Cite:    "tracecheck help trace-format, rolesAnnounced",
 		Faults:  "D1 D6",
 	}
 )

@@ -11,6 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -36,7 +37,7 @@ type unmapped struct {
 }
 
 func (u unmapped) Error() string {
-	return fmt.Sprintf("%s:1: %v; for a log of your own, begin a mapping: tracecheck mapping new %[1]s", u.name, u.error)
+	return fmt.Sprintf("%s:1: %v; for a log of your own, begin a mapping: tracecheck mapping new %s", u.name, u.error, advice.Log(u.name))
 }
 
 func (u unmapped) Unwrap() error { return u.error }

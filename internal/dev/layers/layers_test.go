@@ -69,6 +69,8 @@ var may = map[string][]string{
 	"check":       {"plain", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
+	"manual":      {"ingest"}, // internal/manual
+	"docs":        {"manual"},
 	"examples":    {"huntserver"},
 	"dev":         {"systems", "check", "jepsen", "report", "survivors", "ingest", "invariants", "spec", "adapters/*"}, // internal/dev: test support, which no other room may import
 	"testtrace":   {"check", "report", "spec"},
@@ -80,7 +82,7 @@ var may = map[string][]string{
 	"story/find":   {"health", "story/record", "story/limit", "spec", "advice", "assume"},
 	"story":        {"health", "story/find", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
-	"cmd": {
+	"cmd": {"docs", "manual",
 		"hazards", "cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},

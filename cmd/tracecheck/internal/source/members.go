@@ -16,7 +16,7 @@ import (
 )
 
 var errLogin = errors.New("do not put a user, a password or a token into the address, because ps would show them; " +
-	"set the environment variables of the system's own tool, which docs/ask.md lists")
+	"set the environment variables of the system's own tool, which tracecheck help ask lists")
 
 // addMembers asks the members of a running cluster: etcd://host:port[,host:port…][?timeout=5m&keep=DIR].
 func (l *List) addMembers(ctx context.Context, arg string, s Settings) error {

@@ -1,0 +1,17 @@
+// Package docs puts the pages of the manual into the program that imports it. It leaves out those that are generated from the program,
+// and those for contributors.
+package docs
+
+import (
+	"embed"
+
+	"github.com/tracecheck/tracecheck/internal/manual"
+)
+
+//go:embed README.md start.md json.md metrics.md kafka-topics.md recorders.md hunt.md situations.md ci.md report.md
+//go:embed inputs.md clusters.md ask.md histories.md incident.md health.md data.md kafka.md kafka-clients.md survivors.md
+//go:embed trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
+//go:embed adapters/mapping.md adapters/kraft.md adapters/etcd-*.md adapters/hashicorp*.md adapters/ccf.md
+var pages embed.FS
+
+func init() { manual.Pages = pages }

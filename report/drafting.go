@@ -1,0 +1,88 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// An open answer about a program's own log has one next step. If one line of a mapping settles it, the summary asks for that line.
+// Otherwise each reply would bring new questions, so it gives the command that drafts rows.
+
+func (r *Report) isPlain() bool {
+	return r.Groups != nil && len(r.Groups.List) > 0 && r.Groups.List[0].Plain
+}
+
+func isForMapping(a assume.Assumption) bool { return a.Answers != nil && a.Answers[0].Mapping != nil }
+
+// mappingQuestionCount returns how many questions about the verdict a line of a mapping would answer.
+func (r *Report) mappingQuestionCount() int {
+	var texts []string
+	for _, a := range r.decisive() {
+		if isForMapping(a) {
+			texts = append(texts, a.Text)
+		}
+	}
+	for _, f := range r.Findings {
+		if f.asksForMapping() {
+			texts = append(texts, f.Message)
+		}
+	}
+	slices.Sort(texts)
+	return len(slices.Compact(texts))
+}
+
+// unknownEvents returns the titles of the events that show values of Raft, and that were taken for no step.
+func (r *Report) unknownEvents() (titles []string) {
+	for _, reason := range r.Lines.Reasons {
+		if title, ok := strings.CutPrefix(reason.Name, conventions.UnknownEvent); ok {
+			titles = append(titles, `"`+title+`"`)
+		}
+	}
+	return titles
+}
+
+// needsRows reports whether the next step is a draft.
+func (r *Report) needsRows() bool {
+	if !r.isPlain() || r.Summary.Verdict != replay.Inconclusive {
+		return false
+	}
+	asked := r.mappingQuestionCount()
+	hasOtherStep := r.Summary.Open > 0 || asks(r)
+	return asked > 1 || asked == 0 && !hasOtherStep && r.unknownEvents() != nil
+}
+
+// rowsAsNextStep writes how much was not understood, and the commands that lead to a verdict.
+func (w *writer) rowsAsNextStep(r *Report) {
+	kinds := r.mappingQuestionCount() + len(r.unknownEvents())
+	w.field("next", 100, prose.Plural(kinds, "kind")+" of lines "+prose.Choose(kinds, "was", "were")+
+		" not understood (-v lists them). Draft a row for each kind, correct the rows, and check again:")
+	w.printf("          %s\n          tracecheck check -m rows.yaml %s\n", r.draftCommand(), r.asArguments())
+}
+
+func (r *Report) draftCommand() string { return "tracecheck mapping new " + r.asArguments() + " > rows.yaml" }
+
+// asArguments returns the logs of the report as words of a shell.
+func (r *Report) asArguments() string {
+	var words []string
+	for path := range strings.SplitSeq(r.shortName(TextOptions{}), ", ") {
+		words = append(words, advice.Log(path))
+	}
+	return strings.Join(words, " ")
+}
+
+// isForVerbose reports whether a note only says how tracecheck has read the lines, or gives advice beside the next step.
+func (r *Report) isForVerbose(note replay.Note) bool {
+	switch note.Topic {
+	case "reading", "logging", "likely", "unread":
+		return r.isPlain()
+	case "more", "voters":
+		return r.needsRows()
+	}
+	return false
+}
