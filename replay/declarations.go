@@ -12,6 +12,8 @@ import (
 // understood, and which declaration would let more rules be checked. A declaration is something that the user promises about the
 // trace, such as --whole-run or --voters.
 
+const indexesFromOne = "findings count entries from 1, as the paper does, so each index is one higher than in these lines"
+
 // noteReading says how the lines of a group were read.
 func (t *trial) noteReading(s *Summary) {
 	g := t.group
@@ -21,7 +23,7 @@ func (t *trial) noteReading(s *Summary) {
 			s.note("logging", "conventions: "+learned)
 		}
 		if g.Conventions.Holds(conventions.IndexesFromZero) && len(t.found) > 0 {
-			s.note("indexes", "findings count entries from 1, as the paper does, so each index is one higher than in these lines")
+			s.note("indexes", indexesFromOne)
 		}
 	}
 	if t.likely.any() {

@@ -34,11 +34,30 @@ func (c *Checker) noteRows(s *Summary) {
 	if servers := serversOf(c.groups); servers != nil {
 		s.note("rows", "they have found the "+prose.Choose(len(servers), "server ", "servers ")+prose.List(servers))
 	}
+	if rows.CountsFromZero && s.Violations+s.Open > 0 {
+		s.note("indexes", indexesFromOne)
+	}
 	switch {
 	case rows.IsDraft:
 		s.Left.Add(assume.Unchecked, `the mapping is still a draft; decide on the rows in its comments, and then delete the line "draft: true"`)
 	case s.Violations == 0:
 		noteFurtherRows(s, rows)
+	}
+}
+
+// coverRows says what the rows have let the rules compare, beyond the elections.
+func (c *Checker) coverRows(s *Summary) {
+	if c.groups.Rows == nil {
+		return
+	}
+	_, fitted := c.groups.Rows.Shown()
+	if fitted.Has(conventions.OfCommits) {
+		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "that commits are kept"})
+		countsCopies := c.groups.WholeRun && fitted.Has(conventions.OfCopies|conventions.OfAcks)
+		s.Cover(Aspect{Topic: votersGap.Topic, Checked: countsCopies, Text: "the majorities of commits"})
+	}
+	if fitted.Has(conventions.OfCommands) {
+		s.Cover(Aspect{Topic: TopicData, Checked: true, Text: "that the servers apply the same entries"})
 	}
 }
 

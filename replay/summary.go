@@ -157,6 +157,7 @@ func (c *Checker) Finish() *Summary {
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() }) {
 		c.coverHoldings(s)
+		c.coverRows(s)
 		s.coverTopics(slices.ContainsFunc(live, (*trial).showsFollowerLogs))
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {

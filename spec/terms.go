@@ -87,6 +87,8 @@ func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 		b.Message = sprintf("server %s sent %s to %s in term %d; its own term is %d", m.Name(s.id), msg.Type, m.Name(msg.To), term, own)
 		if rule == VoteInCurrentTerm {
 			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
+		} else if msg.Type == AppendEntriesResponse && msg.Success && term < own {
+			b.Message = sprintf("server %s acknowledged entries of %s in term %d, which it has left; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
 		}
 		b.Allowed = sprintf("a message of term %d", own)
 		m.finish(b, sprintf("sends %s of term %d", msg.Type, term), FieldTerm, FieldMessageTerm)

@@ -100,7 +100,8 @@ func (b block) run(t *testing.T, reader example, dir string) (n int) {
 	for i := 0; i < len(b.lines); i++ {
 		line := b.lines[i]
 		command, shown := strings.CutPrefix(line, "$ ")
-		if !shown && doctest.Args(command) == nil {
+		isFlag := strings.HasPrefix(strings.TrimSpace(line), "-") // its text may name a topic of the help
+		if !shown && (isFlag || doctest.Args(command) == nil) {
 			continue
 		}
 		n++

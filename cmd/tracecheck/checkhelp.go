@@ -45,6 +45,6 @@ others counts only with --strict.`
 
 // theThreeUses are the examples with which the help of the program and that of check begin.
 const theThreeUses = `  tracecheck check trace.ndjson                 # validate a JSON trace
-  tracecheck check /var/lib/kafka/data          # or Kafka's metadata log
+  tracecheck check /var/lib/kafka               # or Kafka's metadata log
   kubectl logs -f etcd-0 | tracecheck check -   # pipe a live log
   tracecheck check -m rows.yaml test.log        # check your own Raft, by its log`

@@ -59,6 +59,8 @@ var standIns = []struct{ when, names, sample string }{
 	{"", "- trace.ndjson traces/", "etcd-raft/replication/trace.ndjson"},
 	{"", "test.json", "etcd-raft/go-test-json/trace.json"},
 	{"", "raft.log", bookConsul},
+	{"", "test.log", "rows/healthy/trace.log"},
+	{"-m rows.yaml", "rows.yaml", "rows/mapping.yaml"},
 	{"", "logs/ prod/", bookNodes},
 	{"", "staging/", "etcd-server/3.7-mixed/trace/"},
 	{"", "n1.log c1/server.log 10.0.0.1.log", bookNodes + "node1.log.gz"},

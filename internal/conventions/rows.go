@@ -28,6 +28,8 @@ type Rows struct {
 	// IsDraft says that the mapping has guessed rows as comments, which nobody has looked at. Their lines may show a fault.
 	IsDraft bool
 
+	CountsFromZero bool // the first entry has index 0
+
 	// Earlier has, by the index of a group, that of the group which the last BeginRun has ended. Its servers may still print.
 	Earlier map[uint32]uint32
 }

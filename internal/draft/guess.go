@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/internal/plain"
 	"github.com/tracecheck/tracecheck/internal/rows"
@@ -39,6 +40,7 @@ var (
 	ofEntry = ofAnyLine.and(holesByKey{
 		names.Index: "index", names.EntryTerm: "entryTerm", names.Command: "command", names.Subject: "command", names.Value: "command",
 	})
+	ofWrite  = ofEntry.and(holesByKey{names.FirstIndex: "fromIndex", names.Count: "entries"})
 	ofCommit = ofAnyLine.and(holesByKey{
 		names.Term: "currentTerm", names.Commit: "commitIndex", names.NewCommit: "commitIndex", names.Index: "commitIndex", names.New: "commitIndex",
 		names.To: "commitIndex",
@@ -57,7 +59,7 @@ var (
 var holesOfStep = map[names.Step]holesByKey{
 	names.Timeout: ofRole, names.BecomeLeader: ofRole, names.BecomeFollower: ofAnyLine.and(holesByKey{names.Term: "currentTerm"}),
 	names.UpdateTerm: ofRole, names.Restart: ofState, names.Recover: ofState, names.Observe: ofState, names.ChangeRole: ofState, names.Persist: ofState,
-	names.Append: ofEntry, names.ClientRequest: ofEntry.and(holesByKey{names.Term: "currentTerm"}), names.Apply: ofEntry.and(holesByKey{names.Applied: "index"}),
+	names.Append: ofWrite, names.ClientRequest: ofEntry.and(holesByKey{names.Term: "currentTerm"}), names.Apply: ofEntry.and(holesByKey{names.Applied: "index"}),
 	names.Acknowledge: ofEntry, names.AdvanceCommit: ofCommit, names.Truncate: ofAnyLine.and(holesByKey{names.FirstIndex: "fromIndex"}),
 	names.Snapshot: ofAnyLine.and(holesByKey{names.SnapshotIndex: "index", names.SnapshotTerm: "entryTerm"}),
 	names.Stop:     {}, names.BecomePreCandidate: {}, names.Reconfigure: {},
@@ -87,6 +89,9 @@ func (k *kind) guessStep(entry string) {
 	if event.Step == names.Append || event.Step == names.AppendEntries || event.Step == names.Heartbeat {
 		k.fillEntries(entry)
 	}
+	if event.Step.Topic() == names.OfLog && !event.IsMessage() && !slices.ContainsFunc(k.holes(), isPosition) {
+		k.isSure = false // its user must find out where the line has that
+	}
 	// A line about a message that has arrived may call either term just "term".
 	mayBeOwnTerm := func(s *slot) bool { return s.hole == "messageTerm" && keys[s] == names.Term }
 	if !rows.CanCheck(k.step, k.holes()) || strings.HasPrefix(k.step, "Handle") && slices.ContainsFunc(k.slots(), mayBeOwnTerm) {
@@ -97,6 +102,8 @@ func (k *kind) guessStep(entry string) {
 		k.guess = guess{}
 	}
 }
+
+func isPosition(hole string) bool { return hole == "entries" || strings.HasSuffix(strings.ToLower(hole), "index") }
 
 // showsSeveralRoles reports whether a sentence has a role that varies, so that its first line does not show its step.
 func (k *kind) showsSeveralRoles() bool {
@@ -158,15 +165,34 @@ func (k *kind) suggested() (event names.Event, keys map[*slot]names.Key) {
 		event = names.EventOf(k.titles[0].message())
 	}
 	for _, t := range k.titles {
-		braces := 0
-		for i, s := range t.slots {
-			braces += strings.Count(t.fixed[i], "{") - strings.Count(t.fixed[i], "}")
-			if keys[s] = keyBefore(t.fixed[i]); braces > 0 {
-				keys[s] = cmp.Or(inPrintedMessage[keys[s]], keys[s])
-			}
-		}
+		t.suggestKeys(keys)
 	}
 	return event, keys
+}
+
+var (
+	arrow     = lazy.MustCompile(`^ ?(->|=>|→|to) ?$`)
+	shortTerm = lazy.MustCompile(`^T\d+$`)
+)
+
+// suggestKeys adds what the words before each value of a sentence say about it.
+func (t *title) suggestKeys(keys map[*slot]names.Key) {
+	braces := 0
+	for i, s := range t.slots {
+		braces += strings.Count(t.fixed[i], "{") - strings.Count(t.fixed[i], "}")
+		key := keyBefore(t.fixed[i])
+		switch {
+		case s.all(shortTerm().MatchString):
+			key, s.prefix = names.Term, "T"
+		case key.Holds() != names.Number && lastWords(t.fixed[i], 1) == "entry":
+			key = names.Index
+		case i > 0 && arrow().MatchString(t.fixed[i]) && keys[t.slots[i-1]].Holds() == names.Number: // "term: 1 -> 2"
+			key, keys[t.slots[i-1]] = keys[t.slots[i-1]], names.NoKey
+		case braces > 0:
+			key = cmp.Or(inPrintedMessage[key], key)
+		}
+		keys[s] = key
+	}
 }
 
 // inPrintedMessage has the keys that mean something else within braces, as in "got vote request {Term:2 LastLogIndex:5}".
@@ -188,7 +214,7 @@ func (t *title) message() string {
 	if _, quoted, found := strings.Cut(message, `msg="`); found {
 		message, _, _ = strings.Cut(quoted, `"`)
 	}
-	return strings.TrimLeft(message, " \t:]|-")
+	return strings.Trim(message, " \t:[]|-")
 }
 
 // keyBefore returns what the words before a value say about it: "last log index", "for", "to peer".
@@ -216,7 +242,8 @@ func (k *kind) fillHoles(table holesByKey, keys map[*slot]names.Key) {
 	taken := make(map[string]*slot)
 	for _, s := range k.slots() {
 		hole, rival := table[keys[s]], taken[table[keys[s]]]
-		if hole == "" || s.hole != "" || s.lines < k.lines || !s.all(func(value string) bool { return rows.Takes(hole, value) }) {
+		fits := func(value string) bool { return rows.Takes(hole, strings.TrimPrefix(value, s.prefix)) }
+		if hole == "" || s.hole != "" || s.lines < k.lines || !s.all(fits) {
 			continue
 		}
 		isNewer := slices.Contains([]names.Key{names.OwnTerm, names.NewTerm, names.NewRole, names.NewCommit}, keys[s])
@@ -264,7 +291,7 @@ func (d *Draft) votesForZero() bool {
 	has := func(hole string) bool {
 		return d.anySlot(func(_ *kind, s *slot) bool { return s.hole == hole && slices.Contains(s.values, s.prefix+"0") })
 	}
-	return has("votedFor") && !has("server")
+	return has("votedFor") && !has("server") && !slices.Contains(d.Files, "0")
 }
 
 func (d *Draft) anySlot(test func(*kind, *slot) bool) bool {

@@ -41,7 +41,7 @@ var (
 	nameOfServer = lazy.MustCompile(`^(?i:s|n|r|p|node|server|raft|peer|replica|member)[-_]?\d{1,3}$`)
 	beforeServer = lazy.MustCompile(`(?i)(\b(node|server|raft|peer|replica|member|leader|candidate|follower|me|id)[ _-]?(id)?[ :=#(\[]*|^\W*\[|\s\[)$`)
 	beforePeer   = lazy.MustCompile(`(?i)\b(to|for|from|by|of|with|is)\b`)
-	isSmallID    = lazy.MustCompile(`^(\d{1,3}|[\w.-]+:\d{2,5}|[0-9a-f]{8,16})$`)
+	isSmallID    = lazy.MustCompile(`^(\d{1,4}|[\w.-]+:\d{2,5}|[0-9a-f]{8,16})$`)
 	wordForPeer  = lazy.MustCompile(`(?i)\b(to|for|from|peer|candidate ?id|leader ?id)\b|->|<-`)
 )
 

@@ -22,6 +22,7 @@ const head = `# A mapping says what the lines of a log mean. Use it with: tracec
 #
 #   *          is any text, as short as it can be. All else must fit exactly, from the first character to the last
 #   {name}     is a value. A server's own values are those after the step: for a line before the new term, write {currentTerm+1}
+#   {key: …}   is a row for JSON. It fits a line that has these keys, each with such a text. Other keys do not matter
 #   with:      beside a step gives values that its line lacks, as in: with: {voteGranted: true}
 #
 #   Timeout             it becomes a candidate         {currentTerm} {ownLastIndex} {ownLastTerm}
@@ -29,7 +30,7 @@ const head = `# A mapping says what the lines of a log mean. Use it with: tracec
 #   BecomeLeader        it wins                        {currentTerm} {ownLastIndex}
 #   BecomeFollower      it steps down                  {currentTerm}
 #   ClientRequest       as leader, it adds an entry    {index} {currentTerm} {command}
-#   Append              it writes a leader's entries   {index} {entryTerm} {command}, or {entries}
+#   Append              it writes a leader's entries   {index} {entryTerm} {command}; for several, {fromIndex} and {entries}, a list or a count
 #   Truncate            it removes entries             {fromIndex}
 #   AdvanceCommitIndex  it commits                     {commitIndex} {currentTerm}
 #   Apply               it applies an entry            {index} {command} {entryTerm}
@@ -37,14 +38,17 @@ const head = `# A mapping says what the lines of a log mean. Use it with: tracec
 #   Restart             its process starts             {currentTerm} {votedFor} {ownLastIndex}
 #   Observe             it only shows values           {currentTerm} {role} {votedFor} {ownLastIndex} {ownLastTerm} {commitIndex}
 #
-# Other events: Stop, BecomePreCandidate, ChangeConfiguration, BeginRun (a test starts a new cluster), and ignore.
+# Other events: Stop, BecomePreCandidate, ChangeConfiguration, BeginRun (a test starts a new cluster), and ignore. Recover is a Restart,
+# and ChangeRole, UpdateTerm and Persist are an Observe.
 # Messages: SendRequestVote and SendAppendEntries with {to}; HandleRequestVote and HandleAppendEntries with {from}; those four with
 # Response at their end. All need {messageTerm}, and take {voteGranted} {success} {prevLogIndex} {prevLogTerm} {entries}
-# {leaderCommit} {matchIndex}.
+# {leaderCommit} {matchIndex}. If one line has a request and its answer, it is a Handle with the result. Heartbeat is like AppendEntries.
 #
 # Any row takes {server}, {group} and the holes of Observe. A line without {server} is from the server of its file.
 # The length of a log is no index once a snapshot has replaced its beginning. With a dummy entry 0, write {ownLastIndex-1} for it.
 # One row for each step is enough. If two lines announce one election, only one of them is its Timeout.
+# See in the source that each value is what its hole says: a vote with the term from before it would be a false violation.
+# tracecheck help mapping has the rest.
 
 `
 
@@ -223,7 +227,7 @@ func (k *kind) fewValues(isDecoration func(*slot) bool) string {
 }
 
 // ofLogger matches the keys that a logger adds.
-var ofLogger = lazy.MustCompile(`(?i)(^|[._@])(time|ts$|date|level|lvl|severity|version|caller|source|pid|host|thread|logger|stack|seq|nanos|module|process|origin)`)
+var ofLogger = lazy.MustCompile(`(?i)time$|(^|[._@])(time|ts$|date|level|lvl|severity|version|caller|source|pid|host|thread|logger|stack|seq|nanos|module|process|origin)`)
 
 // isDecoration reports whether a key is one of the logger, or has the same value on all lines that have it.
 func (d *Draft) isDecoration(s *slot) bool {
@@ -275,8 +279,11 @@ func (t *title) pattern() string {
 	for i, s := range t.slots {
 		text += s.pattern() + asLiteral(t.fixed[i+1])
 	}
-	return stars().ReplaceAllString(text, "*")
+	return stars().ReplaceAllString(loggersPrefix().ReplaceAllString(text, "*"), "*")
 }
+
+// loggersPrefix matches a word before the time of a line. A check of several files takes it off, as if a collector had put it there.
+var loggersPrefix = lazy.MustCompile(`^[\w.-]+:\*`)
 
 // asLiteral keeps a text of the log from being taken for holes. A star stands for what a row cannot spell.
 func asLiteral(text string) string {

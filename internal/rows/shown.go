@@ -48,7 +48,7 @@ func (t *Table) remarkOn(r *row) string {
 		return fmt.Sprintf("%s has no use for {%s}", r.name, strings.Join(unread.names(), "} and {"))
 	case r.request == spec.NoMessage:
 	case !filled.hasAny(ofPeer) && r.place != requestSent:
-		return r.name + " needs {peer}, or another hole for the other end, to be checked as a message"
+		return r.name + " needs {from}, {to} or {candidateId} to be checked as a message; if only another line has that, see the longer form in tracecheck help mapping"
 	case !filled.hasAny(ofTerms) && !r.grantsVote():
 		return r.name + " needs {messageTerm} to be checked as a message"
 	}
@@ -57,7 +57,7 @@ func (t *Table) remarkOn(r *row) string {
 
 // unfitted returns the rows as a report needs them, before any has fitted a line.
 func (t *Table) unfitted() *conventions.Rows {
-	all := &conventions.Rows{Earlier: make(map[uint32]uint32), IsDraft: t.isDraft}
+	all := &conventions.Rows{Earlier: make(map[uint32]uint32), IsDraft: t.isDraft, CountsFromZero: t.countsFromZero}
 	for _, r := range t.rows {
 		all.List = append(all.List, conventions.Row{Step: r.name, Line: r.line, Shows: t.topicsOf(r), Remark: t.remarkOn(r)})
 	}

@@ -233,7 +233,8 @@ func otherProgram(a, b *Server) string {
 func samePlace(servers []*Server) string {
 	from := map[string]*Server{}
 	for _, s := range servers {
-		if s.part() == nil {
+		mayBeOfLogger := s.isFile() && s.Adapter() != nil && s.Adapter().OwnLog // as in "raft:2026/01/05 …", on each line of each file
+		if s.part() == nil || mayBeOfLogger {
 			continue
 		}
 		host := s.part().Name
