@@ -12,6 +12,7 @@ import (
 //go:embed inputs.md clusters.md ask.md histories.md incident.md health.md data.md kafka.md kafka-clients.md survivors.md
 //go:embed trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
 //go:embed adapters/mapping.md adapters/kraft.md adapters/etcd-*.md adapters/hashicorp*.md adapters/ccf.md
+//go:embed alerts.yaml report.schema.json findings.schema.json trace-format.schema.json
 var pages embed.FS
 
 func init() { manual.Pages = pages }

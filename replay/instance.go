@@ -99,7 +99,8 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 		if a.After.Role == spec.Leader {
 			return leads
 		}
-		return (a.After.Role == spec.Candidate && k.roles.candidate || k.ofEarlierRun && termShown) && term == s.CurrentTerm
+		isStillCandidate := a.After.Role == spec.Candidate && k.roles.candidate
+		return (isStillCandidate || k.ofEarlierRun && termShown) && term == s.CurrentTerm
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:

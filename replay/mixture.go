@@ -264,7 +264,9 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 
 // mayMix reports whether the trace shows signs of several clusters, even if they are not enough to be certain.
 func (l *lines) mayMix() bool {
-	jumpsBack := l.signs.returns > 0 && !l.group.Counted
+	// A program's own log shows so little state that a server which has lost all may come back to the same by chance.
+	mayReturnByChance := l.group.Apart && l.group.Implied != 0
+	jumpsBack := l.signs.returns > 0 && !l.group.Counted && !mayReturnByChance
 	return l.searches() && (jumpsBack || l.strange() || l.twoBegin())
 }
 

@@ -23,7 +23,7 @@ func (c *Checker) noteRows(s *Summary) {
 	var unfitted []string
 	for _, row := range rows.List {
 		if !row.Fitted {
-			unfitted = append(unfitted, fmt.Sprintf("%s (line %d)", row.Step, row.Line))
+			unfitted = append(unfitted, fmt.Sprintf("%s (line %d of the mapping)", row.Step, row.Line))
 		} else if row.Remark != "" {
 			s.note("rows", fmt.Sprintf("on line %d of the mapping, %s", row.Line, row.Remark))
 		}

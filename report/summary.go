@@ -58,9 +58,10 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
 	}
 	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && f.Unless == "" })
+	mayBeComplete := !s.Records() && !s.Spoilt && r.Against == ""
 	if r.needsRows() {
 		w.rowsAsNextStep(r)
-	} else if mayLackLines && s.Verdict == replay.Inconclusive && !s.Records() && !s.Spoilt && r.Against == "" {
+	} else if mayLackLines && mayBeComplete && s.Verdict == replay.Inconclusive {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), to rule out a missing line")
 	}
 	w.notes(r, o.Verbose)

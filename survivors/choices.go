@@ -107,10 +107,12 @@ func (d *Disk) lastKey() string {
 	return string(key)
 }
 
+const onlyThoseDisks = " That answer knows only these disks, so it does not count what only another history has."
+
 // choiceSteps gives the command that chooses each history.
 func (r *Result) choiceSteps() (steps []string) {
 	for i, h := range r.Histories {
-		steps = append(steps, fmt.Sprintf("If history %d is the one that your clients use, ask what to do with it: `%s`.", i+1, h.Command))
+		steps = append(steps, fmt.Sprintf("If history %d is the one that your clients use, ask what to do with it: `%s`.%s", i+1, h.Command, onlyThoseDisks))
 	}
 	return steps
 }

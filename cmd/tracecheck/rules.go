@@ -151,7 +151,7 @@ type part struct{ label, text string }
 func aboutRule(r *spec.Rule) (parts []part) {
 	for _, p := range []part{
 		{"rule", r.Statement}, {"formula", r.Formula}, {"place", placeOf(r)}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
-		{"allowed", r.Allowed}, {"causes", r.Causes}, {"faults", r.Faults}, {"needs", strings.Join(report.FactNames(r.Needs), ", ")},
+		{"allowed", r.Allowed}, {"causes", r.Causes}, {"needs", strings.Join(report.FactNames(r.Needs), ", ")},
 		{"shown by", shownBy(r)},
 	} {
 		if p.text != "" {

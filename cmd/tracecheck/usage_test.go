@@ -47,11 +47,11 @@ func TestHintsNameTopics(t *testing.T) {
 	for _, topic := range manual.Topics() {
 		out, _, code := tracecheck(t, "help", topic)
 		require.Zero(t, code)
-		require.Regexp(t, `(?m)^# `, out, topic)
+		require.Regexp(t, `(?m)^(# |\{)`, out, topic)
 		require.NotRegexp(t, `\]\([\w./-]+\.md|<!--`, out, topic)
 		texts = append(texts, out)
 	}
-	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
+	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*(?:\.schema\.json|\.yaml)?)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
 	require.NotEmpty(t, hints)
 	for _, hint := range hints {
 		require.Contains(t, helpTopics(root), hint[1])

@@ -97,6 +97,9 @@ func (k *kind) guessStep(entry string) {
 	if !rows.CanCheck(k.step, k.holes()) || strings.HasPrefix(k.step, "Handle") && slices.ContainsFunc(k.slots(), mayBeOwnTerm) {
 		k.isSure = false
 	}
+	if k.step == "Observe" && k.titles != nil && !rows.CanCheck(k.step, k.holes()) { // without its #, that row would be an error
+		k.step = "ignore"
+	}
 	isAboutRaft := isKnown || event.IsMessage() || wordsOfRaft().Matter([]byte(k.words()))
 	if !isAboutRaft && !slices.Contains(k.holes(), "currentTerm") {
 		k.guess = guess{}
@@ -124,11 +127,12 @@ func (k *kind) fillEntries(entry string) {
 func (k *kind) nameMessage(e names.Event) holesByKey {
 	isOfPaper := e.Step == names.RequestVote || e.Step == names.AppendEntries || e.Step == names.Heartbeat
 	isAnswer := e.Response || e.Result != spec.Unknown
+	mayBeAtCandidate := e.Receives || e.Response || strings.Contains(k.words(), " from ")
 	switch {
 	case !isOfPaper:
 		k.guess = guess{step: "Observe"}
 		return ofAnyLine
-	case e.Step == names.RequestVote && e.Result == spec.Holds && !e.Receives && !e.Response && !strings.Contains(k.words(), " from "):
+	case e.Step == names.RequestVote && e.Result == spec.Holds && !mayBeAtCandidate:
 		k.step = "VoteAccepted"
 		return ofVote
 	case e.Sends && !isAnswer:

@@ -45,6 +45,7 @@ func (s *sentence) cut(text string, isName func(string) bool) {
 // tokenAt returns the length of what begins at some offset, and whether that is a value.
 func tokenAt(text string, at int, isName func(string) bool) (length int, isValue bool) {
 	before, rest := text[:at], text[at:]
+	followsWord := at > 0 && isWordByte(before[at-1])
 	switch c := rest[0]; {
 	case c < ' ' && c != '\t':
 		return lengthOfBinary(rest), true
@@ -53,7 +54,7 @@ func tokenAt(text string, at int, isName func(string) bool) (length int, isValue
 	case c == '[':
 		n := lengthOfList(rest)
 		return max(n, 1), n > 0
-	case c == '-' && len(rest) > 1 && isDigit(rest[1]) && (at == 0 || !isWordByte(before[at-1])):
+	case c == '-' && len(rest) > 1 && isDigit(rest[1]) && !followsWord:
 		return 1 + lengthOfWord(rest[1:]), true
 	case c == '<' && strings.HasPrefix(rest, "<nil>"):
 		return len("<nil>"), true
@@ -108,7 +109,9 @@ func lengthOfWord(text string) (n int) {
 		isWithin := n+1 < len(text) && isWordByte(text[n+1])
 		beforeDigit := isWithin && isDigit(text[n+1])
 		isPort := c == ':' && beforeDigit && (hasDigit || text[:n] == "localhost")
-		if !isPort && !(isWithin && (c == '.' || c == '-')) && !(c == '/' && beforeDigit && hasDigit) {
+		isOfDate := c == '/' && beforeDigit && hasDigit
+		joinsWords := isWithin && (c == '.' || c == '-')
+		if !isPort && !isOfDate && !joinsWords {
 			break
 		}
 	}

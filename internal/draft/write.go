@@ -4,14 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
-	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/internal/prose"
-	"github.com/tracecheck/tracecheck/internal/rows"
 )
 
 // head is enough to finish a draft without the manual.
@@ -51,93 +47,6 @@ const head = `# A mapping says what the lines of a log mean. Use it with: tracec
 # tracecheck help mapping has the rest.
 
 `
-
-// Finish gives each kind its row. Call it after the last line.
-func (d *Draft) Finish() {
-	areNamed := d.findServers()
-	d.entry = d.findEntry()
-	for _, k := range d.kinds {
-		k.guessStep(d.entry)
-		hasServer := slices.Contains(k.holes(), "server") || !areNamed && len(d.Files) > 1
-		k.isSure = k.isSure && (hasServer || k.step == "BeginRun")
-	}
-	d.joinRuns()
-	d.keepOneTimeout()
-}
-
-// joinRuns makes one kind of the starts of all tests.
-func (d *Draft) joinRuns() {
-	var first *kind
-	d.kinds = slices.DeleteFunc(d.kinds, func(k *kind) bool {
-		if k.step != "BeginRun" {
-			return false
-		}
-		if first = cmp.Or(first, k); first != k {
-			first.lines += k.lines
-		}
-		return first != k
-	})
-}
-
-// keepOneTimeout leaves the start of an election to the last kind that has its term, since each line for it would raise the term.
-func (d *Draft) keepOneTimeout() {
-	var kept *kind
-	for _, k := range d.kinds {
-		if k.step != "Timeout" || !k.isSure {
-			continue
-		}
-		switch {
-		case kept == nil:
-			kept = k
-		case slices.Contains(k.holes(), "currentTerm") || !slices.Contains(kept.holes(), "currentTerm"):
-			kept.isSure, kept = false, k
-		default:
-			k.isSure = false
-		}
-	}
-}
-
-// Withdraw turns the row of a line into a comment, and says why above it. It returns false if that line has no row.
-func (d *Draft) Withdraw(line []byte, why string) bool {
-	text := strings.TrimSpace(string(line))
-	if text == "" {
-		return false
-	}
-	d.read(text)
-	k := d.byKey[string(d.key)]
-	if k == nil || !k.isSure {
-		return false
-	}
-	k.isSure, k.remark = false, why
-	return true
-}
-
-// WithdrawAll turns all rows into comments.
-func (d *Draft) WithdrawAll() {
-	for _, k := range d.kinds {
-		k.isSure = false
-	}
-}
-
-// HasRows reports whether any row of a step is no comment.
-func (d *Draft) HasRows() bool {
-	return slices.ContainsFunc(d.kinds, func(k *kind) bool { return k.isSure && k.step != "BeginRun" })
-}
-
-// IsOfStates reports whether most lines are JSON without an event, or have the states of several servers.
-func (d *Draft) IsOfStates() bool {
-	states := 0
-	for _, k := range d.kinds {
-		hasMembers := slices.ContainsFunc(k.columns, func(s *slot) bool {
-			outermost, inner, _ := strings.Cut(s.path, ".")
-			return names.KeyOf(outermost) == names.Members && (strings.Contains(inner, ".") || strings.HasPrefix(s.values[0], "[{"))
-		})
-		if k.isJSON && (k.titles == nil && k.step == "Observe" || hasMembers) {
-			states += k.lines
-		}
-	}
-	return 2*states > d.lines
-}
 
 // String returns the mapping.
 func (d *Draft) String() string {
@@ -211,7 +120,8 @@ func (k *kind) fewValues(isDecoration func(*slot) bool) string {
 		areWords := s.all(func(value string) bool {
 			return !isID(value) && len(value) <= longest && !slices.Contains(decorations, value)
 		})
-		if len(s.values) > 1 && len(s.values) <= fewValues && areWords && s.hole != "server" && !isDecoration(s) {
+		areFew := len(s.values) > 1 && len(s.values) <= fewValues
+		if areFew && areWords && s.hole != "server" && !isDecoration(s) {
 			lists = append(lists, cmp.Or(name, "a word")+" is "+strings.Join(s.values, " or "))
 		}
 	}
@@ -239,85 +149,6 @@ func (d *Draft) isDecoration(s *slot) bool {
 		return other == nil || !slices.Equal(other.values, s.values)
 	}
 	return ofLogger().MatchString(s.path) || len(s.values) == 1 && !slices.ContainsFunc(d.kinds, differs)
-}
-
-// row returns a kind in the notation of rows.
-func (k *kind) row(isDecoration func(*slot) bool) string {
-	if !k.isJSON {
-		return quoted(k.titles[0].pattern())
-	}
-	var fields []string
-	add := func(path, pattern string) {
-		isListed := slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(field, keyText(path)+": ") })
-		if !isListed && strings.IndexFunc(path, isUnprintable) < 0 { // JSON may repeat a key, and YAML may not
-			fields = append(fields, keyText(path)+": "+quoted(pattern))
-		}
-	}
-	for _, t := range k.titles {
-		add(t.path, t.pattern())
-	}
-	for _, s := range k.columns {
-		if s.lines >= k.lines && !isDecoration(s) || k.titles == nil && fields == nil {
-			add(s.path, s.pattern())
-		}
-	}
-	return "{" + strings.Join(fields, ", ") + "}"
-}
-
-func (s *slot) pattern() string {
-	if s.hole == "" {
-		return "*"
-	}
-	return s.prefix + "{" + s.hole + "}"
-}
-
-// stars matches several stars with nothing but punctuation between them, as in a date and its time.
-var stars = lazy.MustCompile(`\*([ \t:,./\[\]|+-]*\*)+`)
-
-func (t *title) pattern() string {
-	text := asLiteral(t.fixed[0])
-	for i, s := range t.slots {
-		text += s.pattern() + asLiteral(t.fixed[i+1])
-	}
-	return stars().ReplaceAllString(loggersPrefix().ReplaceAllString(text, "*"), "*")
-}
-
-// loggersPrefix matches a word before the time of a line. A check of several files takes it off, as if a collector had put it there.
-var loggersPrefix = lazy.MustCompile(`^[\w.-]+:\*`)
-
-// asLiteral keeps a text of the log from being taken for holes. A star stands for what a row cannot spell.
-func asLiteral(text string) string {
-	text = rows.Marks().ReplaceAllStringFunc(text, func(mark string) string {
-		if mark == "*" {
-			return mark
-		}
-		return "{*}"
-	})
-	return strings.Map(func(r rune) rune {
-		if isUnprintable(r) && r != '\t' {
-			return '*'
-		}
-		return r
-	}, text)
-}
-
-func isUnprintable(r rune) bool { return !strconv.IsPrint(r) || r == utf8.RuneError }
-
-// quoted writes a text as YAML. It must have no character that is unprintable, except for tabs.
-func quoted(text string) string {
-	if strings.Contains(text, `"`) && !strings.ContainsAny(text, "'\t") {
-		return "'" + text + "'"
-	}
-	return strconv.Quote(text)
-}
-
-var plainKey = lazy.MustCompile(`^[A-Za-z_][\w.]*$`)
-
-func keyText(path string) string {
-	if plainKey().MatchString(path) {
-		return path
-	}
-	return quoted(path)
 }
 
 // excerpt returns a text for a comment, without the bytes that YAML or a terminal would act on.

@@ -17,7 +17,7 @@ var Pages fs.FS
 const Index = "manual"
 
 func files() []string {
-	top, _ := fs.Glob(Pages, "*.md") // the patterns are valid
+	top, _ := fs.Glob(Pages, "*.*") // the patterns are valid
 	below, _ := fs.Glob(Pages, "*/*.md")
 	return append(top, below...)
 }
@@ -26,7 +26,7 @@ func topicOf(file string) string {
 	if file == "README.md" {
 		return Index
 	}
-	return strings.TrimSuffix(path.Base(file), ".md")
+	return strings.TrimSuffix(path.Base(file), ".md") // a file for another program keeps its extension
 }
 
 // Topics returns the names of all pages.
@@ -53,6 +53,9 @@ func Page(topic string) string {
 		return ""
 	}
 	text, _ := fs.ReadFile(Pages, all[at]) // it is embedded
+	if path.Ext(all[at]) != ".md" {
+		return string(text)
+	}
 	return link().ReplaceAllStringFunc(forTest().ReplaceAllString(string(text), ""), func(whole string) string {
 		parts := link().FindStringSubmatch(whole)
 		words, target := parts[1], path.Join(path.Dir(all[at]), parts[2])

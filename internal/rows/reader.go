@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -76,7 +77,7 @@ func (r *Reader) Read(t Trace, rec *ingest.Record, a *spec.Action) (out adapters
 	}
 	writer := r.writerOf(t.Table, named)
 	if writer == "" {
-		return mistake(row, server, "", "no hole names the server of this line, and the file has several; add {server} to the row"), true
+		return mistake(row, server, "", "no hole names the server of this line; add {server} to the row, or let every fit the line"), true
 	}
 	g := r.Group(t, v.text[group])
 	step := translation{values: &v, row: row, table: t.Table, group: g, self: g.Server([]byte(writer)), head: a}
@@ -139,7 +140,12 @@ func (r *Reader) writerOf(t *Table, name string) string {
 	if !r.IsMember {
 		stem = strings.TrimSuffix(stem, filepath.Ext(stem))
 	}
-	return cmp.Or(t.servers[r.File], t.servers[stem], stem, "stdin")
+	stated := cmp.Or(t.servers[r.File], t.servers[stem])
+	namesServer := func(every template) bool { return every.holes().has(server) }
+	if !r.IsMember && slices.ContainsFunc(t.every, namesServer) { // it has not fitted, so the file may have several servers
+		return stated
+	}
+	return cmp.Or(stated, stem, "stdin")
 }
 
 func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {

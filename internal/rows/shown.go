@@ -29,11 +29,13 @@ func (t *Table) topicsOf(r *row) conventions.Topics {
 	stands := r.kind == spec.Timeout || r.kind == spec.BecomeLeader || isVote
 	writes := r.name == "Append" && filled.hasAny(setOf(index, entries, ownLastIndex, logLength, wholeLog))
 	follows := r.place == requestHandled || r.place == answerSent
+	answersVote := isVote && r.place != requestSent && mayAgree && filled.hasAny(ofPeer)
+	acceptsEntries := isReplication && follows && isWhole && mayAgree
 
 	add(conventions.OfLeaders, showsLeader && filled.hasAny(ofTerms) || filled.has(leaderID) && isWhole)
-	add(conventions.OfVotes, isVote && r.place != requestSent && mayAgree && filled.hasAny(ofPeer) || r.kind != spec.Restart && filled.has(votedFor))
+	add(conventions.OfVotes, answersVote || r.kind != spec.Restart && filled.has(votedFor))
 	add(conventions.OfOffers, stands && showsEnd)
-	add(conventions.OfCopies, writes || isReplication && follows && isWhole && mayAgree)
+	add(conventions.OfCopies, writes || acceptsEntries)
 	add(conventions.OfAcks, isReplication && r.place == answerReceived && isWhole && r.result != spec.Fails)
 	add(conventions.OfCommits, r.kind == spec.AdvanceCommitIndex || r.kind == spec.Apply || filled.hasAny(setOf(commitIndex, leaderCommit)))
 	add(conventions.OfCommands, r.kind == spec.Apply && filled.hasAny(setOf(command, entryTerm)))

@@ -50,7 +50,8 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 func ChooseByHead(src *ingest.Source, given *Choice) (*Choice, error) {
 	head := src.Head(SniffLines)
 	a, err := Choose(head, given)
-	if err != nil || given != nil || len(head) < SniffLines || !a.Printed || isAtHome(a.Adapter, head) {
+	isDetectedEarly := err == nil && given == nil && len(head) >= SniffLines
+	if !isDetectedEarly || !a.Printed || isAtHome(a.Adapter, head) {
 		return a, err
 	}
 	const most = 2000 // lines

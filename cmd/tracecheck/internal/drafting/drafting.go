@@ -143,7 +143,11 @@ func try(ctx context.Context, d *draft.Draft, sources []check.Source) ([]*report
 
 // withdraw takes a row out of the draft that a violation rests on.
 func withdraw(d *draft.Draft, f *report.Finding) {
-	why := fmt.Sprintf("With this row, check finds %s at line %d: %s. Either the program or a row is wrong.", f.Rule.ID, f.Pos.Line, f.Message)
+	where := fmt.Sprintf("line %d", f.Pos.Line)
+	if len(d.Files) > 1 {
+		where += " of " + f.Pos.Source
+	}
+	why := fmt.Sprintf("With this row, check finds %s at %s: %s. If the row is right, the program is at fault, so take off the #.", f.Rule.ID, where, f.Message)
 	if !d.Withdraw(f.Line, why) {
 		d.WithdrawAll()
 	}

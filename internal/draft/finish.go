@@ -1,0 +1,98 @@
+package draft
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/names"
+)
+
+// This file decides which rows count, once all kinds are known.
+
+// Finish gives each kind its row. Call it after the last line.
+func (d *Draft) Finish() {
+	areNamed := d.findServers()
+	d.entry = d.findEntry()
+	for _, k := range d.kinds {
+		k.guessStep(d.entry)
+		hasServer := slices.Contains(k.holes(), "server") || !areNamed && len(d.Files) > 1
+		k.isSure = k.isSure && (hasServer || k.step == "BeginRun")
+	}
+	d.joinRuns()
+	d.keepOneTimeout()
+}
+
+// joinRuns makes one kind of the starts of all tests.
+func (d *Draft) joinRuns() {
+	var first *kind
+	d.kinds = slices.DeleteFunc(d.kinds, func(k *kind) bool {
+		if k.step != "BeginRun" {
+			return false
+		}
+		if first = cmp.Or(first, k); first != k {
+			first.lines += k.lines
+		}
+		return first != k
+	})
+}
+
+// keepOneTimeout leaves the start of an election to the last kind that has its term, since each line for it would raise the term.
+func (d *Draft) keepOneTimeout() {
+	var kept *kind
+	for _, k := range d.kinds {
+		if k.step != "Timeout" || !k.isSure {
+			continue
+		}
+		switch {
+		case kept == nil:
+			kept = k
+		case slices.Contains(k.holes(), "currentTerm") || !slices.Contains(kept.holes(), "currentTerm"):
+			kept.isSure, kept = false, k
+		default:
+			k.isSure = false
+		}
+	}
+}
+
+// Withdraw turns the row of a line into a comment, and says why above it. It returns false if that line has no row.
+func (d *Draft) Withdraw(line []byte, why string) bool {
+	text := strings.TrimSpace(string(line))
+	if text == "" {
+		return false
+	}
+	d.read(text)
+	k := d.byKey[string(d.key)]
+	if k == nil || !k.isSure {
+		return false
+	}
+	k.isSure, k.remark = false, why
+	return true
+}
+
+// WithdrawAll turns all rows into comments.
+func (d *Draft) WithdrawAll() {
+	for _, k := range d.kinds {
+		k.isSure = false
+	}
+}
+
+// HasRows reports whether any row of a step is no comment.
+func (d *Draft) HasRows() bool {
+	return slices.ContainsFunc(d.kinds, func(k *kind) bool { return k.isSure && k.step != "BeginRun" })
+}
+
+// IsOfStates reports whether most lines are JSON without an event, or have the states of several servers.
+func (d *Draft) IsOfStates() bool {
+	states := 0
+	for _, k := range d.kinds {
+		hasMembers := slices.ContainsFunc(k.columns, func(s *slot) bool {
+			outermost, inner, _ := strings.Cut(s.path, ".")
+			return names.KeyOf(outermost) == names.Members && (strings.Contains(inner, ".") || strings.HasPrefix(s.values[0], "[{"))
+		})
+		if k.isJSON && (k.titles == nil && k.step == "Observe" || hasMembers) {
+			states += k.lines
+		}
+	}
+	return 2*states > d.lines
+}
