@@ -39,7 +39,7 @@ func (r *Report) worstOfState() string {
 // lost data. It ends with a colon and a space, or is empty.
 func (r *Report) emergency() string {
 	var words []string
-	if r.Health.Word() == health.Down {
+	if r.isDownUnplanned() {
 		words = append(words, string(health.Down))
 	}
 	switch {
@@ -57,10 +57,19 @@ func (r *Report) emergency() string {
 
 // afterEmergency returns the headline without the word that [Report.emergency] has said.
 func (r *Report) afterEmergency() string {
-	if r.Health.Word() != health.Down {
+	if !r.isDownUnplanned() {
 		return headline(r)
 	}
 	return strings.Replace(headline(r), r.Health.Headline(), r.Health.Worst(), 1)
+}
+
+// isDownUnplanned reports whether the cluster is down for another reason than that all its servers were told to stop.
+func (r *Report) isDownUnplanned() bool {
+	if r.Health.Word() != health.Down {
+		return false
+	}
+	outage := r.Health.Weakest().Outage
+	return outage == nil || !outage.IsPlanned
 }
 
 // fate is what became of a cluster's data. Its value is the word in JSON reports.
