@@ -64,5 +64,8 @@ func (f *Finding) labelledWhy() []Evidence {
 			*text = f.labelled(*text)
 		}
 	}
+	if f.ofKRaft {
+		return withNoun("node", why)
+	}
 	return why
 }

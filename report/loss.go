@@ -59,11 +59,14 @@ func (w *writer) lossTitle(l *Loss, o TextOptions) {
 }
 
 // withBrokers says that the servers in the evidence are brokers. A bare number would stand beside that of its row.
-func withBrokers(why []Evidence) []Evidence {
+func withBrokers(why []Evidence) []Evidence { return withNoun("broker", why) }
+
+// withNoun puts a noun before each name that is only a number.
+func withNoun(noun string, why []Evidence) []Evidence {
 	why = slices.Clone(why)
 	for i := range why {
 		if _, err := strconv.Atoi(why[i].Server); err == nil {
-			why[i].Server = "broker " + why[i].Server
+			why[i].Server = noun + " " + why[i].Server
 		}
 	}
 	return why

@@ -32,7 +32,11 @@ func (w *writer) why(pos Position, lines []Evidence, width int) {
 			w.printf("%s\n", strings.TrimRight(row, " "))
 			continue
 		}
-		w.wrapped(margin, width, e.who()+": "+what)
+		separator := ": "
+		if e.Peer == "" && strings.HasPrefix(e.Server, "node ") { // it is the subject of the sentence
+			separator = " "
+		}
+		w.wrapped(margin, width, e.who()+separator+what)
 		w.printf("%*sat %s\n", len(margin), "", e.Pos.seenFrom(pos))
 	}
 }

@@ -56,8 +56,8 @@ An alarm is no step, so it becomes a question that prevents a pass.`,
 }
 
 const (
-	wholeRunUsage = "declare that the cluster of a JSON trace starts empty, and that every step has a line"
-	votersUsage   = "the voters with which the cluster of a JSON trace starts, such as a,b,c"
+	wholeRunUsage = "declare that the cluster of your own log starts empty, and that every step has a line"
+	votersUsage   = "the voters with which the cluster of your own log starts, such as a,b,c"
 )
 
 const alarmIsNoStep = "the log has an alarm on this line, which is no step; check the log itself to see it"

@@ -27,7 +27,7 @@ var checkPurposes = []purpose{
 }
 
 // commonFlags are those of check that most people need.
-var commonFlags = []string{"mapping", "adapter", "whole-run", "voters", "follow", "events", "output", "open", "verbose", "quiet"}
+var commonFlags = []string{"mapping", "whole-run", "voters", "complete", "follow", "events", "fail-on", "output", "open", "verbose"}
 
 // showCommonFlags makes the help of check list only those.
 func showCommonFlags(check *cobra.Command) {

@@ -3,7 +3,7 @@
 // A line is read in two stages.
 //
 // The reader looks at the line alone (read.go, title.go, settle.go, sentence.go). It finds the event and the keys by the
-// user's mapping and the tables of package names, and it is the only code that sees how a name is spelt.
+// user's mapping and the tables of package names.
 //
 // The decoder turns those into steps (decode.go). It remembers what each server has shown, because a name often leaves open
 // whose value it is, or whether that is from before the step. It has three ways to deal with a doubt (doubts.go):
