@@ -29,6 +29,10 @@ func (t *trial) noteGaps(s *Summary) {
 			s.Gaps = append(s.Gaps, gap)
 		}
 		s.unread = s.unread || g.Blind
+		if g.Seldom {
+			s.note("keys", fmt.Sprintf("some replies do not show whether they agree, or to what, so %s was not checked", g.Cost))
+			continue
+		}
 		missing = append(missing, g.Key)
 	}
 	if missing == nil {

@@ -120,7 +120,7 @@ func (d *decoder) loneReplyKind(l *line) spec.MessageType {
 		return own
 	case stated != unnamed && own != unnamed: // each kind of request may count its ids by itself
 		return own
-	case own == unnamed && d.isOtherRequest(asked):
+	case own == unnamed && !saysReply(s.name) && d.isOtherRequest(asked):
 		return unnamed
 	case asked == other:
 		return other

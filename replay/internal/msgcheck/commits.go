@@ -1,6 +1,7 @@
 package msgcheck
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -69,7 +70,8 @@ func (w *Checker) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted
 	}
 	read = read && index != everything
 	p := t.part(follower)
-	if index > p.credit {
+	arrivesInLaterTerm := w.at.arrivesLate && t.number < w.elected // see [Checker.becauseOfOldAcknowledgements]
+	if index > p.credit || index == p.credit && arrivesInLaterTerm {
 		p.credit = index
 		p.creditAt = w.at.ref
 	}
@@ -285,6 +287,7 @@ func (w *Checker) committedByMajority(c *claim) {
 				"earlier leader, or entries that were appended twice"
 		}
 	}
+	w.becauseOfOldAcknowledgements(f, c, voters)
 	for _, a := range k.acknowledgements {
 		if slices.ContainsFunc(f.Why, func(e spec.Evidence) bool { return e.Ref == a.at && e.Server == w.name(a.follower) }) {
 			continue
@@ -296,6 +299,42 @@ func (w *Checker) committedByMajority(c *claim) {
 		}
 	}
 	w.because(f, c.at.ref, t.leader, c.at.to, "announces that %d is committed", k.index)
+}
+
+// becauseOfOldAcknowledgements cites what the leader was told when it led earlier terms, if that completes the majority which a
+// commit lacks. Its log may have been replaced since, so that the same index now stands for another entry.
+func (w *Checker) becauseOfOldAcknowledgements(f *Finding, c *claim, voters electorate) {
+	type oldAcknowledgement struct {
+		*part
+		term uint64
+	}
+	k := c.commit
+	var old []oldAcknowledgement
+	for _, u := range w.terms[:w.below(c.term.number)] {
+		for _, p := range u.parts {
+			covers := k.needed <= p.credit && p.credit != everything
+			if u.leader == k.leader && covers && p.creditAt < c.at.ref {
+				old = append(old, oldAcknowledgement{p, u.number})
+			}
+		}
+	}
+	slices.SortFunc(old, func(a, b oldAcknowledgement) int { return cmp.Compare(b.creditAt, a.creditAt) })
+	holders := k.holders(k.needed)
+	var counted []oldAcknowledgement
+	for _, a := range old {
+		if !holders.Has(a.id) && !voters.Quorum(holders) {
+			holders.Add(a.id)
+			counted = append(counted, a)
+		}
+	}
+	if !voters.Quorum(holders) {
+		return
+	}
+	for _, a := range counted {
+		w.because(f, a.creditAt, a.id, k.leader, "acknowledges up to %d, but in the earlier term %d", a.credit, a.term)
+	}
+	f.Help = sprintf("it has a majority only with an acknowledgement of an earlier term. It may count a reply without comparing "+
+		"its term with %d, or keep matchIndex from the last time that it led", c.term.number)
 }
 
 // hearsAcknowledgements is [Checker.hearsAll] for the replies to entries. A leader may commit before the first of them,

@@ -56,6 +56,9 @@ func (w *Checker) noteReport(reply *spec.Message) {
 	if !isInOrder || !isToLeader || reply.Type != spec.AppendEntriesResponse {
 		return
 	}
+	if request := w.requestOf(reply); request != nil && request.Term > reply.Term { // it was filled in before its sender adopted that term
+		return
+	}
 	r := &t.part(reply.From).reports
 	if !mayAgree(reply) {
 		if r.stale > 0 && w.requestOf(reply) == nil {

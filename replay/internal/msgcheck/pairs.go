@@ -129,8 +129,10 @@ func (w *Checker) pairReply(m *spec.Message, logEnd int64) {
 	switch {
 	case mayAnswerPreVote && !namesPreVote: // it may be a vote or a pre-vote, so it counts, but binds nobody
 		w.reply(m, true, false)
-	case request != nil && w.mayAnswer(request, m):
+	case request != nil && hasTermOf(request, m):
 		w.pair(request, *m, logEnd)
+	case request != nil && !w.group.Apart: // in a file for each server, another request with that id may still come
+		w.pairAcrossTerms(request, m, logEnd)
 	case known && request == nil, p.recent == nil && !w.group.Apart: // several requests have that id, or none has any
 		w.replyAlone(m)
 	default:
@@ -145,13 +147,31 @@ func (w *Checker) pairReply(m *spec.Message, logEnd int64) {
 	}
 }
 
-// mayAnswer reports whether a reply is to the last request with its id. A server that restarts may use an id again, so
-// across terms that needs the order of one file.
-func (w *Checker) mayAnswer(request *sent, reply *spec.Message) bool {
-	if reply.Has&spec.MsgTerm == 0 || reply.Term == request.Term {
-		return true
+// hasTermOf reports whether a reply has the term of a request, or shows none.
+func hasTermOf(request *sent, reply *spec.Message) bool {
+	return reply.Has&spec.MsgTerm == 0 || reply.Term == request.Term
+}
+
+// pairAcrossTerms takes a reply with another term than the last request with its id. A refusal has a later term. Many handlers
+// fill in their reply before they adopt the request's term, and so answer with an earlier one.
+func (w *Checker) pairAcrossTerms(request *sent, reply *spec.Message, logEnd int64) {
+	mayAnswerEarlierLife := !request.uniqueID && reply.Term < request.Term // a server that restarts may use an id again
+	if mayAnswerEarlierLife && request.Type != spec.PreVoteRequest {
+		w.pairWithEither(request, reply, logEnd)
+		return
 	}
-	return !w.group.Apart && (reply.Term > request.Term || request.Type == spec.PreVoteRequest)
+	w.pair(request, *reply, logEnd)
+}
+
+// pairWithEither takes a reply that may answer a request, or another one of the reply's own term. Like a copy that arrives late,
+// it can be counted in both terms, and binds its sender in neither.
+func (w *Checker) pairWithEither(request *sent, reply *spec.Message, logEnd int64) {
+	asCopy := w.at
+	asCopy.arrivesLate = true
+	w.atLine(asCopy, func() {
+		w.pair(request, *reply, logEnd)
+		w.replyAlone(reply)
+	})
 }
 
 func (w *Checker) pair(request *sent, reply spec.Message, logEnd int64) {
@@ -167,8 +187,22 @@ func (w *Checker) flushReplies(age uint64) {
 		p.queue = p.queue[1:]
 		if !r.paired {
 			delete(p.early, exchangeOfReply(&r.Message))
-			w.atLine(r.at, func() { w.replyAlone(&r.Message) })
+			w.atLine(r.at, func() { w.pairLeftOver(r) })
 		}
+	}
+}
+
+// pairLeftOver takes a reply for which no request of its own term has come.
+func (w *Checker) pairLeftOver(r *loneReply) {
+	switch request := w.requestOf(&r.Message); {
+	case request == nil:
+		w.replyAlone(&r.Message)
+	case request.uniqueID && w.group.Apart:
+		w.pair(request, r.Message, r.logEnd)
+	case r.Term < request.Term: // its own request may be older than the trace
+		w.pairWithEither(request, &r.Message, r.logEnd)
+	default:
+		w.replyAlone(&r.Message)
 	}
 }
 

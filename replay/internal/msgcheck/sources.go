@@ -82,6 +82,7 @@ func (w *Checker) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 		f.Message = sprintf("server %s accepted the entries after %s in term %d; its log lacked %s in term %d, and it has not accepted that entry since",
 			w.name(follower), b.entry, t.number, b.entry, offer.in.number)
 		w.because(f, offer.at, follower, spec.Nil, "campaigns with a log that ends at %s", offer.entry)
+		w.becauseKeptTail(f, follower, b.entry, offer)
 	}
 	switch {
 	case !w.deliveries && (offer.in == nil || w.wasSentSince(offer.in, follower, b.entry, t)):
@@ -92,6 +93,25 @@ func (w *Checker) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 	w.because(f, author.ledAt, author.leader, spec.Nil, "leads term %d, and so has created %s", b.term, b.entry)
 	w.because(f, b.at, t.leader, follower, "sends a request that builds on %s, and none that begins earlier", b.entry)
 	w.because(f, w.at.ref, follower, t.leader, "acknowledges up to %d", index)
+}
+
+// becauseKeptTail corrects the explanation if the follower had accepted a snapshot with e before it campaigned without e. It then
+// has e, and its log goes on with entries of an earlier term.
+func (w *Checker) becauseKeptTail(f *Finding, follower spec.ID, e entry, offer knownEntry) {
+	for _, t := range w.terms[w.below(e.term):w.below(offer.in.number)] {
+		p := t.partOf(follower)
+		if p == nil || p.loop == nil {
+			continue
+		}
+		if installed := p.loop; e.index <= installed.index && installed.index < offer.entry.index {
+			f.Message = sprintf("server %s accepted the entries after %s; it had accepted a snapshot up to %d, and yet its log then ended at %s, "+
+				"which cannot follow %s", w.name(follower), e, installed.index, offer.entry, e)
+			f.Allowed = "dropping its whole log for the snapshot, unless it has that snapshot's last entry"
+			f.Help = "it probably keeps the entries after a snapshot without comparing lastIncludedTerm with its own entry at that index"
+			w.because(f, installed.firstAt, follower, t.leader, "accepts a snapshot that ends at %d", installed.index)
+			return
+		}
+	}
 }
 
 // whyAccepted names the mistakes that fit what a follower had when it accepted the entries after e.

@@ -62,6 +62,7 @@ type Gap struct {
 	unchecked
 
 	Partly bool // the rules had something to check all the same
+	Seldom bool // it was found, but some replies did not show what they agree to
 	Blind  bool // it is the result of a reply, without which hardly anything is checked
 }
 
@@ -119,11 +120,11 @@ func (w *Checker) Gaps() (gaps []Gap) {
 		return slices.ContainsFunc(gaps, func(g Gap) bool { return g.unchecked == cost })
 	}
 	if u.elections > 0 && !missing(votes) {
-		gaps = append(gaps, Gap{Key: "voteGranted", unchecked: unchecked{votes.Topic, "the majority in some elections"}, Partly: true})
+		gaps = append(gaps, Gap{Key: "voteGranted", unchecked: unchecked{votes.Topic, "the majority in some elections"}, Partly: true, Seldom: true})
 	}
 	if u.commits > 0 && !missing(majorities) && !missing(logsMatch) {
 		verified := w.Tally(spec.CommitQuorum).Verified > 0
-		gaps = append(gaps, Gap{Key: "success", unchecked: unchecked{majorities.Topic, "the majority for some commits"}, Partly: verified})
+		gaps = append(gaps, Gap{Key: "success", unchecked: unchecked{majorities.Topic, "the majority for some commits"}, Partly: verified, Seldom: true})
 	}
 	return gaps
 }
