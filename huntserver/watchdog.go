@@ -20,15 +20,21 @@ type watchdog struct {
 func (w *watchdog) beginLine() { w.progress.Add(1) }
 func (w *watchdog) endLine()   { w.progress.Add(1) }
 
-// watch calls report once, if the server has been stuck on one line at two looks in a row.
+// longestWork is how long a goroutine may run without a pause. It is less than the hunt waits for a server.
+const longestWork = 12 * time.Second
+
+// watch calls report once, if the server has been stuck on one line at two looks in a row, or has worked on it for too long.
 func (w *watchdog) watch(report func(why string)) {
 	var before uint64
 	var wasStuck bool
+	var since time.Time // when the current line was first seen
 	for range time.Tick(time.Second) {
 		now, why := w.progress.Load(), ""
 		if now == before && now%2 == 1 {
 			stacks := make([]byte, 16<<20)
-			why = whyStuck(string(stacks[:runtime.Stack(stacks, true)]))
+			why = whyStuck(string(stacks[:runtime.Stack(stacks, true)]), time.Since(since) > longestWork)
+		} else {
+			since = time.Now()
 		}
 		if why != "" && wasStuck {
 			report(why)
@@ -46,14 +52,18 @@ var (
 	call = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+)`)
 )
 
-// whyStuck explains which goroutine holds up the clock. It returns "" if one is still at work, or if none holds it up.
-func whyStuck(stacks string) (why string) {
+// whyStuck explains which goroutine holds up the clock. It returns "" if none does, or if one is at work and not overdue.
+func whyStuck(stacks string, isOverdue bool) (why string) {
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		heading := stateInBubble.FindStringSubmatch(stack)
 		switch {
 		case heading == nil, strings.HasSuffix(heading[1], "(durable)"):
 		case slices.Contains([]string{"running", "runnable", "syscall"}, heading[1]):
-			return ""
+			if !isOverdue {
+				return ""
+			}
+			return fmt.Sprintf("a goroutine has run for %v without a pause, now in %s. Time stands still while it runs, so a loop that polls "+
+				"the time or a variable never ends. Let it sleep or wait for a channel, or pass --clock real", longestWork, placeOf(stack))
 		case strings.Contains(heading[1], "Mutex"):
 			why = fmt.Sprintf("a goroutine waits for a mutex in %s. Either its holder waits for a timer or a reply, which cannot come before "+
 				"the mutex is free, or this is a deadlock. Use a channel in place of that mutex, or pass --clock real", placeOf(stack))
@@ -69,7 +79,7 @@ func whyStuck(stacks string) (why string) {
 func placeOf(stack string) string {
 	for _, c := range call.FindAllStringSubmatch(stack, -1) {
 		isOfRuntime := func(prefix string) bool { return strings.HasPrefix(c[1], prefix) }
-		if !slices.ContainsFunc([]string{"runtime.", "sync.", "internal/"}, isOfRuntime) {
+		if !slices.ContainsFunc([]string{"runtime.", "sync.", "sync/", "time.", "internal/"}, isOfRuntime) {
 			return fmt.Sprintf("%s (%s)", c[1], c[2])
 		}
 	}

@@ -48,6 +48,15 @@ func TestCrashIsAnAlarm(t *testing.T) {
 	require.Equal(t, "printed: panic: index out of range", r.report.Findings[0].Why[0].What)
 }
 
+func TestSignalsOnTheVirtualClockAreNoAlarm(t *testing.T) {
+	r := huntFor(t, altered(func(_ []byte, _, stderr io.Writer, exit func()) {
+		fmt.Fprint(stderr, "fatal error: select on synctest channel from outside bubble\n", strings.Repeat("\ta frame\n", 100))
+		exit()
+	}), Options{For: time.Minute})
+	require.ErrorContains(t, r.err, "signal.Notify")
+	require.Empty(t, r.rules())
+}
+
 func TestRunsThatShowTooLittle(t *testing.T) {
 	for why, c := range map[string]struct {
 		program program

@@ -202,7 +202,7 @@ func TestBurstIsOneStep(t *testing.T) {
 func TestPowerLossThatTestsNothing(t *testing.T) {
 	h, took := &hunt{Options: Options{PowerLoss: true}}, tally{kills: 9, losses: 2}
 	require.Empty(t, h.powerUntested(took, lessons{syncs: true}))
-	require.Contains(t, h.powerUntested(took, lessons{syncs: true, unfollowed: "uses io_uring"}), "the program uses io_uring")
+	require.Contains(t, h.powerUntested(took, lessons{syncs: true, unfollowed: "uses Linux AIO"}), "the program uses Linux AIO")
 	require.Contains(t, h.powerUntested(took, lessons{}), "no server synced a file")
 	require.Contains(t, h.powerUntested(tally{kills: 9}, lessons{syncs: true}), "never had an unsynced write")
 	h.script = new(script.Script)

@@ -17,7 +17,7 @@ import (
 
 // This file lists the system calls that the seccomp filter stops (seccomp_linux.go), and has a handler for each. A handler records
 // what the call makes durable, and may cut the power before the call runs. If a process syncs in a way that we cannot follow, such as
-// through io_uring, none of its files loses anything.
+// through Linux AIO, none of its files loses anything.
 
 // call is a system call that the filter stops.
 type call struct {
@@ -45,7 +45,7 @@ var watched = append([]call{
 	{number: unix.SYS_OPENAT, handle: (*Disk).open, flagsArg: 2, flags: openFlags},
 	{number: unix.SYS_OPENAT2, handle: (*Disk).openat2},
 	{number: unix.SYS_PWRITEV2, handle: unfollowed("writes with RWF_SYNC or RWF_DSYNC"), flagsArg: 5, flags: unix.RWF_SYNC | unix.RWF_DSYNC},
-	{number: unix.SYS_IO_URING_SETUP, handle: unfollowed("uses io_uring")},
+	{number: unix.SYS_IO_URING_SETUP, handle: (*Disk).setUpRing},
 	{number: unix.SYS_IO_SETUP, handle: unfollowed("uses Linux AIO")},
 }, oldCalls...)
 
@@ -73,6 +73,13 @@ func unfollowed(why string) func(*Disk, *notification) answer {
 		d.cannotFollow(why)
 		return proceed
 	}
+}
+
+// setUpRing refuses io_uring, whose operations no filter sees. Runtimes such as Node's libuv always ask for a ring, and use
+// ordinary calls if they get none.
+func (d *Disk) setUpRing(*notification) answer {
+	d.report.RefusedRing = true
+	return refuse
 }
 
 // operate counts an operation on a file of the folder, and cuts the power if its time has come.

@@ -34,9 +34,11 @@ type Options struct {
 type Report struct {
 	Operations map[string]int // how often each has occurred
 	CutBefore  string         // the operation at which the power failed; empty if it did not
-	Unfollowed string         // why some of its files can lose nothing, as in "uses io_uring"; usually empty
-	Syncs      bool           // it has synced a file in its folder
-	Traces     bool           // it has called ptrace, as strace does. That works only with [Options.Untraced]
+	Unfollowed string         // why some of its files can lose nothing, as in "uses Linux AIO"; usually empty
+
+	RefusedRing bool // it has asked for an io_uring, and has not got one
+	Syncs       bool // it has synced a file in its folder
+	Traces      bool // it has called ptrace, as strace does. That works only with [Options.Untraced]
 }
 
 // maxOperations bounds [Report.Operations] for a program that gives its files random names.

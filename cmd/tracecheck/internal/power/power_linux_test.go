@@ -178,3 +178,14 @@ func TestSurvivors(t *testing.T) {
 		require.Equal(t, c.want, slices.Sorted(maps.Keys(left)), name)
 	}
 }
+
+// TestRingIsRefused: Node asks for one at every start, and does without it.
+func TestRingIsRefused(t *testing.T) {
+	d, read := ran(t, "printf lost >log; "+python(t, `
+import ctypes, errno
+result = ctypes.CDLL(None, use_errno=True).syscall(425, 1, ctypes.create_string_buffer(120))
+assert (result, ctypes.get_errno()) == (-1, errno.ENOSYS)`), nil)
+	require.True(t, d.Report().RefusedRing)
+	require.NotEmpty(t, loseAll(t, d))
+	require.NotEqual(t, "lost", read("log"))
+}

@@ -25,8 +25,9 @@ type notification struct {
 
 // response is the kernel's struct seccomp_notif_resp, with a result of 0.
 type response struct {
-	id, _    uint64
-	_, flags uint32
+	id, _ uint64
+	error int32 // 0, or a negated errno
+	flags uint32
 }
 
 // answer is what becomes of a stopped call.
@@ -35,6 +36,7 @@ type answer int
 const (
 	proceed answer = iota // the kernel performs it
 	succeed               // it returns 0 without being performed
+	refuse                // it fails as on a kernel that does not have it
 	hang                  // its process is being killed
 )
 
@@ -119,6 +121,8 @@ func (l *listener) serve(decide func(*notification) answer) {
 			switch decide(&n) {
 			case hang:
 				continue
+			case refuse:
+				r.error = -int32(unix.ENOSYS)
 			case proceed:
 				r.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
 			}
