@@ -15,6 +15,8 @@ type Step struct {
 
 	IsFault bool `json:"fault,omitempty"` // the server is killed, loses power or crashes
 	IsCited bool `json:"cited,omitempty"` // the finding cites one of its lines
+
+	Evidence []int `json:"evidence,omitempty"` // the numbers that the finding gives those lines, from 1
 }
 
 // Diagram is a run, as the page draws it.

@@ -11,6 +11,7 @@
  * @property {string[]} [lost]
  * @property {boolean} [fault]
  * @property {boolean} [cited]
+ * @property {number[]} [evidence]
  */
 
 const sequence = {
@@ -24,7 +25,8 @@ const sequence = {
   row(step) {
     const isFolded = step.last > step.first;
     return make("li", { className: `${step.cited ? "cited" : ""} ${isFolded ? "folded" : ""}` },
-      make("span", { className: "count" }, isFolded ? `${step.first}–${step.last}` : `${step.first}`), make("span", { className: "words" }, step.text));
+      make("span", { className: "count" }, isFolded ? `${step.first}–${step.last}` : `${step.first}`),
+      make("span", { className: "words" }, ...(step.evidence ?? []).map(k => make("span", { className: "number" }, `${k}`)), step.text));
   },
 
   /**
@@ -79,7 +81,7 @@ const sequence = {
   render() {
     if (!data.hunt) return;
     const names = sequence.servers.map(server => make("b", {}, server)), rows = sequence.steps.map(sequence.row);
-    const key = make("span", {}, "An arrow is a message, × one that never arrives, and ■ a crash. The finding cites the red steps.");
+    const key = make("span", {}, "An arrow is a message, × one that never arrives, and ■ a crash. The finding cites the red steps, by the numbers in circles.");
     const picture = draw("svg", { "aria-hidden": "true" }), frame = make("div", { className: "frame" }, make("ol", {}, ...rows), picture);
     $("steps")?.style.setProperty("--servers", `${names.length}`);
     $("steps")?.append(make("div", { className: "names" }, ...names, key), frame);

@@ -19,6 +19,8 @@ func TestHunt(t *testing.T) {
 	appears(t, ctx, "#steps .message")
 	shows(t, ctx, "#steps .names b", "n0|n1|n2|n3|n4")
 	shows(t, ctx, "#steps li.cited .count", "2|3|5")
+	shows(t, ctx, "#steps li.cited .number", "1|2|3")
+	holds(t, ctx, "the legend of the other views is hidden", `document.querySelector("#legend").offsetHeight === 0`)
 	holds(t, ctx, "two messages arrive, and a server crashes", `["message", "fault"].map(name => document.querySelectorAll("#steps ." + name).length).join() === "2,1"`)
 	holds(t, ctx, "the first arrow ends at n2", `((arrow, name) => name.left < arrow.right && arrow.right < name.right)(
 		document.querySelector("#steps .message").getBoundingClientRect(), document.querySelectorAll("#steps .names b")[2].getBoundingClientRect())`)

@@ -125,18 +125,17 @@ func reached(situations []replay.Situation) string {
 	return fmt.Sprintf("%d situations: %s", len(names), strings.Join(names, ", "))
 }
 
-// gravest returns the first violation or alarm, or else the first finding that is inconclusive; nil if there is none.
-func gravest(findings []*report.Finding) (first *report.Finding) {
-	for _, f := range findings {
-		switch {
-		case f.Rule.Quality():
-		case !f.Open:
-			return f
-		case first == nil:
-			first = f
-		}
+// gravest returns the finding that the report's headline names: the first violation, or else the first alarm, or else the first
+// finding that is inconclusive. It is nil if there is none.
+func gravest(findings []*report.Finding) *report.Finding {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f *report.Finding) bool { return f.Rule.Quality() })
+	if len(findings) == 0 {
+		return nil
 	}
-	return first
+	rank := func(f *report.Finding) int {
+		return slices.Index([]bool{!f.Open && !f.Rule.Alarm(), !f.Open, true}, true)
+	}
+	return slices.MinFunc(findings, func(a, b *report.Finding) int { return rank(a) - rank(b) })
 }
 
 // faultsBefore returns the last faults before a finding, from the start of their scene if that is near. Without a finding

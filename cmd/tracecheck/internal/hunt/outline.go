@@ -15,21 +15,25 @@ import (
 // whose lines the finding cites, and folds repeated steps into one row, such as "6 more steps like 3-4".
 
 // citations are the lines that a finding cites.
-type citations struct{ trace, history []uint64 }
+type citations struct {
+	trace, history []uint64
+	evidence       []uint64 // the lines of the trace in the order in which the finding numbers them
+}
 
 func citationsOf(f *report.Finding) citations {
 	if f == nil {
 		return citations{}
 	}
-	lines := []uint64{f.Pos.Line}
+	var evidence []uint64
 	for _, e := range f.Why {
-		lines = append(lines, e.Pos.Line)
+		evidence = append(evidence, e.Pos.Line)
 	}
+	lines := append([]uint64{f.Pos.Line}, evidence...)
 	slices.Sort(lines)
 	if f.Operations != nil {
 		return citations{history: slices.Compact(lines)}
 	}
-	return citations{trace: slices.Compact(lines)}
+	return citations{trace: slices.Compact(lines), evidence: evidence}
 }
 
 // within returns the lines that come after one line, and up to another.
@@ -56,6 +60,11 @@ func (s *toldStep) row(number int, cited citations) huntstep.Step {
 		remarks = append(remarks, fmt.Sprint("line ", first))
 	} else if first < last {
 		remarks = append(remarks, "lines "+span(first, last))
+	}
+	for i, line := range cited.evidence {
+		if first <= line && line <= last {
+			row.Evidence = append(row.Evidence, i+1)
+		}
 	}
 	lines := within(cited.trace, first-1, last)
 	operations := within(cited.history, s.before.historyLines, s.after.historyLines)

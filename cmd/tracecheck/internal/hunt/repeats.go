@@ -53,6 +53,8 @@ func (m measurement) describe(path string) string {
 	switch {
 	case m.repeats:
 		return fmt.Sprintf("The run repeats: %d replays wrote the same trace and history. %s", m.Replays, command)
+	case m.Replays == 0:
+		return "The hunt was interrupted before it could see whether the run repeats. " + command
 	case m.Failed == 0:
 		return fmt.Sprintf("%s; none of %d showed the finding, so the script is no regression test yet. The trace still proves the finding. "+
 			"--replay tries up to %d times, and with --for it shrinks a run that fails. %s", differ, m.Replays, mostReplays, command)

@@ -15,11 +15,11 @@ import (
 // This file has the main loop of a hunt on the virtual clock, which plays many short runs in parallel until one proves a fault.
 //
 // A run starts with the lessons of earlier ones: what they have learnt about the program, such as whether it sends snapshots. The hunt
-// takes the results in the order of the runs' numbers, and run n gets only the lessons of the runs up to n-window(). So on the same
-// number of cores, a seed gives the same hunt, whichever runs finish first.
+// takes the results in the order of the runs' numbers, and run n gets only the lessons of the runs up to n-window(n). So a seed gives
+// the same hunt on any number of cores, whichever runs finish first.
 
-// window returns how many runs are planned ahead.
-func window() int { return max(8, 3*runtime.GOMAXPROCS(0)) }
+// window returns how many runs are planned ahead of one with some number. The first runs learn most, so it begins small.
+func window(number int) int { return min(8+number/4, 128) }
 
 // stopsForDoubts reports whether to end the search without a proof. doubts counts the runs that stopped early with a finding that proves
 // nothing, such as a stall. A rare stall must not hide the violations that take longer to find. So the search ends only if there are
@@ -90,7 +90,7 @@ func (h *hunt) playMany(ctx context.Context, first int, learnt *lessons) iter.Se
 		cores, started := make(chan struct{}, runtime.GOMAXPROCS(0)), make(chan struct{})
 		close(started)
 		for number := first; ctx.Err() == nil || len(ahead) > 0; {
-			for ; len(ahead) < window() && ctx.Err() == nil; number++ {
+			for ; len(ahead) < window(number) && ctx.Err() == nil; number++ {
 				p, before, own := h.planRun(number, *learnt), started, make(chan struct{})
 				started = own
 				ahead = append(ahead, begin(func() *run {

@@ -66,6 +66,9 @@ func (h *hunt) present(ctx context.Context, found *run, total tally, learnt less
 			m = h.measure(ctx, small.run, measuringReplays)
 		}
 	}
+	if ctx.Err() != nil { // a replay that was cut short says nothing about the program
+		m = measurement{}
+	}
 	o, err := h.conclude(ctx, small.run, total, learnt)
 	if o == nil {
 		return nil, err

@@ -2,12 +2,14 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -79,4 +81,28 @@ func TestDetailsShowOnlyWhatAMessageHas(t *testing.T) {
 	piece := message{kind: snapshot, has: spec.MsgTerm | spec.MsgLogIndex | spec.MsgLogTerm, term: 3, index: 9, indexTerm: 2,
 		body: `{"message":{"Offset":512,"Done":false,"LeaderCommit":12,"data":{"offset":1}}}`}
 	require.Equal(t, " (term 3, last entry 9@2, offset 512, done false, commit 12)", piece.details())
+}
+
+func TestRepliesShowTheirIndexUnderAnyName(t *testing.T) {
+	for keys, want := range map[string]string{
+		`"success":true,"match_index":37`:             " (term 2, up to 37)",
+		`"success":true,"last_log_index":37`:          " (term 2, last index 37)",
+		`"success":true,"in_reply_to":5,"have":37`:    " (term 2, have 37)",
+		`"success":false,"in_reply_to":5,"resume":37`: " (term 2, resume 37)",
+	} {
+		n := newNetwork([]byte(`{"tracecheck":1,"keys":{}}`))
+		m := &message{from: "n0", to: "n1", body: `{"type":"append_entries_result","term":2,` + keys + "}"}
+		require.Empty(t, n.recognise(m, lineOf(m, delivered)))
+		require.Equal(t, want, m.details())
+	}
+}
+
+// TestStoryIsAboutTheHeadline: a crash is listed at once, and a commit without a majority only when the trace has ended.
+func TestStoryIsAboutTheHeadline(t *testing.T) {
+	rules := replay.Rules()
+	crash := &report.Finding{Rule: rules[slices.IndexFunc(rules, func(r *spec.Rule) bool { return r.ID == "A07" })]}
+	doubt, commit := &report.Finding{Rule: spec.PrevMatch, Open: true}, &report.Finding{Rule: spec.CommitQuorum}
+	require.Same(t, commit, gravest([]*report.Finding{doubt, crash, commit}))
+	require.Same(t, crash, gravest([]*report.Finding{doubt, crash}))
+	require.Same(t, doubt, gravest([]*report.Finding{doubt}))
 }

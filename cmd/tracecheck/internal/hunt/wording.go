@@ -48,8 +48,12 @@ func (m *message) details() string {
 		add(m.entries == 1, "entry %d", m.end())
 		add(m.entries > 1, "entries %d-%d", m.index+1, m.end())
 		add(hasPosition && m.index > 0, "after %d@%d", m.index, m.indexTerm)
-	default:
-		add(m.agrees && m.match > 0, "up to %d", m.match)
+	case m.agrees && m.match > 0:
+		add(true, "up to %d", m.match)
+	case m.is(ack) && m.has&spec.MsgLogIndex != 0:
+		add(m.index > 0, "last index %d", m.index)
+	case m.is(ack):
+		values = append(values, ownNumbers(gjson.Parse(m.body))...)
 	}
 	showsZero := m.has&spec.MsgCommit != 0 && m.is(replicate) && m.index > 0 // a leader with a log, which takes none of it for committed
 	add(m.commit > 0 || showsZero, "commit %d", m.commit)
@@ -60,6 +64,23 @@ func (m *message) details() string {
 		return ""
 	}
 	return " (" + strings.Join(values, ", ") + ")"
+}
+
+// plainKey matches the keys of a reply that hold no position in the log, or that a story shows anyway.
+var plainKey = regexp.MustCompile(`(?i)term$|id$|reply|commit|^(type|kind|from|to|src|dest|sender|success|version)$`)
+
+// ownNumbers returns the numbers of a reply in which the adapter has found no index, under their own names. The leader may take
+// any of them for one.
+func ownNumbers(object gjson.Result) (values []string) {
+	for key, v := range object.ForEach {
+		switch {
+		case v.IsObject():
+			values = append(values, ownNumbers(v)...)
+		case v.Num > 0 && !plainKey.MatchString(key.Str):
+			values = append(values, key.Str+" "+v.Raw)
+		}
+	}
+	return values
 }
 
 // No rule reads these keys of a snapshot, so the adapter does not find them. A story shows them under their own names.
