@@ -93,16 +93,18 @@ func (d *decoder) kindAsked(l *line) spec.MessageType {
 	if id.field == nil {
 		return unnamed
 	}
+	e := exchangeOf(l.group, l.to, l.from, id.value)
+	kind, known := d.asked[e]
+	if !known {
+		kind = d.askedBefore[e]
+	}
 	// A request may have the same key for its own id, or an empty field for the id of another.
 	mayBeRequest := isZero(id.value) || d.find(s, requestID).field == id.field
-	if mayBeRequest && !d.isReply(s) {
+	answersOther := kind == other && saysReply(s.ownKind()) // such as the answer to a forwarded write, which has no keys of a reply
+	if mayBeRequest && !answersOther && !d.isReply(s) {
 		return unnamed
 	}
-	e := exchangeOf(l.group, l.to, l.from, id.value)
-	if kind, known := d.asked[e]; known {
-		return kind
-	}
-	return d.askedBefore[e]
+	return kind
 }
 
 // loneReplyKind returns the kind of a reply that has a line of its own. It is other if no rule is about its request, and
@@ -120,7 +122,7 @@ func (d *decoder) loneReplyKind(l *line) spec.MessageType {
 		return own
 	case stated != unnamed && own != unnamed: // each kind of request may count its ids by itself
 		return own
-	case own == unnamed && !saysReply(s.name) && d.isOtherRequest(asked):
+	case own == unnamed && !saysReply(s.ownKind()) && d.isOtherRequest(asked):
 		return unnamed
 	case asked == other:
 		return other
