@@ -100,8 +100,11 @@ func TestRepliesShowTheirIndexUnderAnyName(t *testing.T) {
 // TestStoryIsAboutTheHeadline: a crash is listed at once, and a commit without a majority only when the trace has ended.
 func TestStoryIsAboutTheHeadline(t *testing.T) {
 	rules := replay.Rules()
-	crash := &report.Finding{Rule: rules[slices.IndexFunc(rules, func(r *spec.Rule) bool { return r.ID == "A07" })]}
-	doubt, commit := &report.Finding{Rule: spec.PrevMatch, Open: true}, &report.Finding{Rule: spec.CommitQuorum}
+	finding := func(id string, isOpen bool) *report.Finding {
+		rule := rules[slices.IndexFunc(rules, func(r *spec.Rule) bool { return r.ID == id })]
+		return &report.Finding{Finding: &replay.Finding{Breach: spec.Breach{Rule: rule}, Open: isOpen}}
+	}
+	doubt, crash, commit := finding("L01", true), finding("A07", false), finding("C02", false)
 	require.Same(t, commit, gravest([]*report.Finding{doubt, crash, commit}))
 	require.Same(t, crash, gravest([]*report.Finding{doubt, crash}))
 	require.Same(t, doubt, gravest([]*report.Finding{doubt}))
