@@ -26,6 +26,14 @@ const (
 	StaleSnapshot    Bug = "stale-snapshot"     // an old snapshot replaces a newer state
 )
 
+// The bugs that the hunt has met in published libraries.
+const (
+	OldAcknowledgement   Bug = "old-acknowledgement"    // a leader counts the acknowledgements of earlier terms
+	LateRejection        Bug = "late-rejection"         // a leader goes back behind what a follower has acknowledged, and fails its own assertion
+	SnapshotKeepsTail    Bug = "snapshot-keeps-tail"    // a follower keeps the entries after a snapshot that conflicts with its log
+	AcknowledgesWholeLog Bug = "acknowledges-whole-log" // a follower answers with the end of its log, not that of the request
+)
+
 // The bugs that need a loss of power, or a change of the voters.
 const (
 	VoteNotSynced   Bug = "vote-not-synced"   // a vote is granted before it is synced
@@ -41,4 +49,5 @@ var FurtherBugs = []Bug{VoteNotSynced, LogNotSynced, RenameNotSynced, HalfOfJoin
 var Bugs = []Bug{
 	LogNotStored, VoteNotStored, VoteErased, LongerLogWins, LateVote, ObeysOldLeader, PrevTermIgnored, AlwaysTruncates,
 	MatchFromOwnLog, Figure8, LocalRead, SnapshotTermLost, StaleSnapshot,
+	OldAcknowledgement, LateRejection, SnapshotKeepsTail, AcknowledgesWholeLog,
 }

@@ -31,7 +31,13 @@ func (s *server) appendEntries(from origin, r appendRequest) {
 		reply.Match = r.PrevLogIndex + len(r.Entries)
 		s.commitUpTo(min(r.LeaderCommit, reply.Match))
 	}
+	if reply.Success && s.has(AcknowledgesWholeLog) {
+		reply.Match = s.lastIndex()
+	}
 	reply.Retry = min(s.commit, s.lastIndex()) + 1
+	if s.has(LateRejection) { // in time, such a hint is never behind an acknowledgement
+		reply.Retry = max(min(r.PrevLogIndex, s.lastIndex()+1), 1)
+	}
 	s.send(from.src, reply)
 }
 
@@ -58,11 +64,15 @@ func (s *server) merge(r appendRequest) {
 }
 
 func (s *server) countCopy(from origin, r appendReply) {
-	if s.role != leader || r.Term != s.Term {
+	current := r.Term == s.Term || r.Success && s.has(OldAcknowledgement)
+	if s.role != leader || !current {
 		return
 	}
 	if !r.Success {
 		s.next[from.src] = min(r.Retry, s.lastIndex()+1)
+		if s.has(LateRejection) && s.next[from.src] <= s.match[from.src] {
+			panic("assertion failed: nextIndex > matchIndex")
+		}
 		return
 	}
 	if s.has(MatchFromOwnLog) {

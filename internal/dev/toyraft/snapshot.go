@@ -36,7 +36,8 @@ func (s *server) installSnapshot(from origin, r snapshotRequest) {
 	}
 	if reply.Success && (r.Index > s.commit || s.has(StaleSnapshot)) {
 		var rest []entry
-		if r.Index > s.commit && r.Index <= s.lastIndex() && s.termAt(r.Index) == r.snapshot.Term {
+		reachesIt := r.Index > s.commit && r.Index <= s.lastIndex()
+		if reachesIt && (s.termAt(r.Index) == r.snapshot.Term || s.has(SnapshotKeepsTail)) {
 			rest = s.after(r.Index)
 		}
 		s.Snapshot, s.Log = r.snapshot, rest

@@ -66,29 +66,6 @@ func (s *stage) withholdVotes() (campaign *message, votes []*message) {
 	return campaign, s.earlier(isVote)
 }
 
-// lateVote delivers votes when their candidate campaigns in a later term.
-func lateVote(s *stage) {
-	campaign, votes := s.withholdVotes()
-	s.need("a second campaign", func(m *message) bool { return m.is(ask) && m.from == campaign.from && m.term > campaign.term })
-	s.release(fmt.Sprintf("the votes of term %d to %s", campaign.term, campaign.from), votes...)
-	s.wait(0.3)
-}
-
-// voteAfterStepDown delivers votes when their candidate has become a follower, and then repeats its old requests.
-func voteAfterStepDown(s *stage) {
-	campaign, votes := s.withholdVotes()
-	rival := s.need("a rival", func(m *message) bool { return m.is(ask) && m.to == campaign.from && m.term > campaign.term })
-	s.release(fmt.Sprintf("the vote request of %s to %s", rival.from, rival.to), rival)
-	s.wait(0.05)
-	s.release(fmt.Sprintf("the votes of term %d to %s", campaign.term, campaign.from), votes...)
-	s.wait(0.1)
-	s.connect()
-	s.successor(campaign.term)
-	s.wait(0.1)
-	s.release(fmt.Sprintf("the vote requests of term %d again", campaign.term), s.requestsOf(campaign)...)
-	s.wait(0.1)
-}
-
 // repeatedVote delivers one vote so often that it would be a majority.
 func repeatedVote(s *stage) {
 	_, votes := s.withholdVotes()

@@ -1,9 +1,6 @@
 package hunt
 
-import (
-	"fmt"
-	"slices"
-)
+import "fmt"
 
 // The scenes of entries and commits.
 
@@ -12,9 +9,9 @@ func staleLeader(s *stage) {
 	next := s.depose(2).from
 	s.use(next, write, write, write)
 	s.use(s.first, read)
-	old := s.earlier(func(m *message) bool { return m.is(replicate) && m.from == s.first && m.entries > 0 })
-	s.release("the old requests of "+s.first, old[:min(len(old), len(s.others))]...)
-	s.wait(0.1)
+	for _, name := range s.others {
+		s.deliverLate(name)
+	}
 	s.connect()
 	fed := false
 	s.need("the new entries of "+s.first, func(m *message) bool {
@@ -39,35 +36,6 @@ func pausedLeader(s *stage) {
 	s.wait(0.2)
 	s.set(fmt.Sprintf("let %s receive but not send", s.first), func(m *message) bool { return m.from != s.first })
 	s.wait(0.4)
-}
-
-// lateRequest repeats an old request to a follower, and looks at its log before the leader can refill it.
-func lateRequest(s *stage) {
-	follower := s.others[0]
-	s.use(s.first, write, write, write)
-	s.wait(0.3)
-	s.set(fmt.Sprintf("cut %s off from %s", follower, s.first), severed(follower, s.first))
-	old := s.earlier(func(m *message) bool { return m.is(replicate) && m.to == follower && m.entries > 0 })
-	s.release(fmt.Sprintf("an old request to %s again", follower), old[:min(len(old), 1)]...)
-	s.examine(follower, s.first)
-}
-
-// lateAcknowledgement delivers acknowledgements, the newest first, when the leader's log has grown.
-func lateAcknowledgement(s *stage) {
-	s.set("hold back acknowledgements", without(ack))
-	s.propose(s.first, 1)
-	s.wait(0.1)
-	s.propose(s.first, 1)
-	s.wait(0.1)
-	s.cutOff(s.first)
-	s.propose(s.first, 1)
-	s.wait(0.05)
-	acks := s.earlier(func(m *message) bool { return m.is(ack) && m.to == s.first })
-	slices.Reverse(acks)
-	s.release("the acknowledgements to "+s.first+", the newest first", acks...)
-	s.wait(0.1)
-	s.propose(s.first, 1)
-	s.use(s.successor(s.firstTerm).from, read)
 }
 
 // prevConflict brings a deposed leader back under a second successor, whose first request builds on an entry of the first.
@@ -108,6 +76,24 @@ func commitOverStaleEntries(s *stage) {
 	s.connect()
 	s.wait(0.5)
 	s.use(s.first, read)
+}
+
+// acknowledgedStaleEntries lets a deposed leader answer its successor's first request, which does not touch its own entries. The
+// answer arrives when the successor has other entries there, and lacks one acknowledgement for them.
+func acknowledgedStaleEntries(s *stage) {
+	const writes = 6
+	next := s.depose(writes)
+	s.set("hold back acknowledgements", without(ack))
+	s.wait(0.1)
+	if !s.goesOn() {
+		return
+	}
+	side := append(s.besides(s.first, next.from)[:len(s.names)/2-1], next.from)
+	s.set(cutOffText(side), apart(side...))
+	s.propose(next.from, writes)
+	s.wait(0.2)
+	s.deliverLate(next.from)
+	s.use(s.successor(next.term).from, read)
 }
 
 // wakeToHeartbeat wakes a deposed leader with writes and its successor's heartbeats in its queue.

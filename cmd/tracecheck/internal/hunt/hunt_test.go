@@ -54,6 +54,11 @@ func launch(run program) child.Launch {
 		go func() {
 			defer close(g.done)
 			defer g.kill()
+			defer func() {
+				if cause := recover(); cause != nil { // the process crashes
+					fmt.Fprintln(s.Stderr, "panic:", cause)
+				}
+			}()
 			run(ctx, s.Folder, in, pausing{g, out}, s.Stderr)
 		}()
 		return g, nil
@@ -168,22 +173,34 @@ func TestScenesFindTheirBugs(t *testing.T) {
 		toyraft.VoteNotStored:    {"rivals-and-restart", []string{"V01"}},
 		toyraft.VoteErased:       {"rivals", []string{"V01"}},
 		toyraft.LongerLogWins:    {"longer-older-log", []string{"V03"}},
-		toyraft.LateVote:         {"late-vote", []string{"V07"}},
+		toyraft.LateVote:         {"late-to-candidate", []string{"V07"}},
 		toyraft.ObeysOldLeader:   {"stale-leader", []string{"V16"}},
 		toyraft.PrevTermIgnored:  {"prev-conflict", []string{"L01"}},
-		toyraft.AlwaysTruncates:  {"late-request", []string{"V10"}},
-		toyraft.MatchFromOwnLog:  {"late-acknowledgement", []string{"C01"}},
+		toyraft.AlwaysTruncates:  {"late-to-follower", []string{"V10"}},
+		toyraft.MatchFromOwnLog:  {"late-to-leader", []string{"C01"}},
 		toyraft.Figure8:          {"figure-8", []string{"C02"}},
 		toyraft.LocalRead:        {"paused-leader", []string{"H09"}},
 		toyraft.SnapshotTermLost: {"snapshot", []string{"V10"}},
-		toyraft.StaleSnapshot:    {"stale-snapshot", []string{"V10"}},
+		toyraft.StaleSnapshot:    {"late-after-snapshot", []string{"V10"}},
+
+		toyraft.OldAcknowledgement:   {"late-to-reelected", []string{"C01"}},
+		toyraft.LateRejection:        {"late-to-leader", []string{"A07"}},
+		toyraft.SnapshotKeepsTail:    {"snapshot-over-conflict", []string{"L01", "V10"}},
+		toyraft.AcknowledgesWholeLog: {"acknowledged-stale-entries", []string{"C01"}},
 	}
 	for _, bug := range toyraft.Bugs {
 		t.Run(string(bug), func(t *testing.T) {
 			playing(t, cases[bug].scene)
-			r := huntFor(t, toy(1, bug), Options{For: 10 * time.Minute, Durable: true, Seed: 1})
+			o, verdict := Options{For: 10 * time.Minute, Durable: true, Seed: 1}, replay.Violation
+			switch bug {
+			case toyraft.OldAcknowledgement:
+				o.Nodes = 5
+			case toyraft.LateRejection:
+				verdict = replay.Alarm
+			}
+			r := huntFor(t, toy(1, bug), o)
 			require.NoError(t, r.err)
-			require.Equal(t, replay.Violation, r.report.Summary.Verdict, r)
+			require.Equal(t, verdict, r.report.Summary.Verdict, r)
 			require.True(t, slices.ContainsFunc(r.rules(), func(id string) bool { return slices.Contains(cases[bug].rules, id) }), r)
 			require.Less(t, r.Elapsed, 10*time.Minute, "it stops at the violation")
 		})

@@ -3,7 +3,6 @@ package hunt
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -39,8 +38,7 @@ func (w *walker) reconnectIsolated() {
 	w.call(name, read, w.lastKey)
 	held := slices.DeleteFunc(slices.Clone(w.lost), func(m *message) bool { return m.to != name || m.number < w.heldFrom })
 	if w.isLeading(name) { // a message of a later term would make it step down
-		held = w.since(0, func(m *message) bool { return m.to == name && m.is(ack, heartbeatAck) && m.agrees })
-		slices.Reverse(held)
+		held = w.lateFor(name, 0, func(m *message) bool { return m.is(ack, heartbeatAck) && m.agrees })
 	}
 	held = held[:min(len(held), 1+w.rand.IntN(2*len(w.names)))]
 	if w.happens(oddsOfReverseOrder) {
@@ -61,7 +59,7 @@ func (w *walker) cutOff(name string) (side []string) {
 	if w.happens(oddsOfCompanyPerServer * float64(len(w.names))) {
 		side = append(side, w.besides(name)[:int(w.between(1, float64(len(w.names))/2))]...)
 	}
-	fault, links := fmt.Sprintf("cut %s off", prose.List(side)), []rule{apart(side...)}
+	fault, links := cutOffText(side), []rule{apart(side...)}
 	if w.happens(oddsOfNoInput) {
 		fault, links = fmt.Sprintf("%s, and let %s receive nothing", fault, name), append(links, func(m *message) bool { return m.to != name })
 	}
@@ -77,7 +75,7 @@ func (w *walker) cutOff(name string) (side []string) {
 // Raft paper.
 func (w *walker) swapSides(leader string) {
 	side := []string{leader, w.isolated}
-	w.partition(fmt.Sprintf("cut %s off", prose.List(side)), apart(side...))
+	w.partition(cutOffText(side), apart(side...))
 	w.isolated = leader
 	w.call(leader, write, w.newKey())
 	w.forceTimeout(w.besides(side...)[0])
@@ -154,25 +152,6 @@ func (w *walker) sendCalls(name string) {
 	w.callAny(name)
 }
 
-// deliverOldMessages gives a server some of its old messages.
-func (w *walker) deliverOldMessages(name string) {
-	anyTerm := w.happens(oddsOfCurrentTerm)
-	old := slices.DeleteFunc(slices.Clone(w.lost), func(m *message) bool { return m.to != name || m.term >= w.term && !anyTerm })
-	if len(old) == 0 {
-		return
-	}
-	kinds := counts{}
-	for _, m := range old {
-		kinds[m.name.Kind]++
-	}
-	kind := pick(w.run, slices.Sorted(maps.Keys(kinds))) // so that rare kinds get their turn
-	old = slices.DeleteFunc(old, func(m *message) bool { return m.name.Kind != kind })
-	for range min(len(old), 1+w.rand.IntN(3)) {
-		m := take(&old, w.recentPosition(len(old)))
-		w.perform(m.delivery(), m)
-	}
-}
-
 func (w *walker) startBurst(string) { w.writes = int(w.between(4, float64(w.burst()))) }
 
 // kill restarts a server. What it has sent may arrive first.
@@ -193,13 +172,8 @@ func (w *walker) kill(name string) {
 // exposeState makes a restarted server show what it has kept, before a leader can repair it: its vote to earlier candidates, and
 // its term and its log in a campaign.
 func (w *walker) exposeState(name string) {
-	asks := w.since(0, func(m *message) bool { return m.to == name && m.is(ask) })
-	for _, m := range slices.Backward(asks) {
-		if m.term == asks[len(asks)-1].term {
-			w.perform(m.delivery(), m)
-		}
-	}
-	pick(w.run, []injector{(*walker).forceTimeout, (*walker).forceTimeout, (*walker).favourCandidate, (*walker).deliverOldMessages})(w, name)
+	w.deliverAll(w.lateFor(name, 0, func(m *message) bool { return m.is(ask) && m.term == w.servers[name].term }))
+	pick(w.run, []injector{(*walker).forceTimeout, (*walker).forceTimeout, (*walker).favourCandidate, (*walker).deliverLate})(w, name)
 }
 
 // killMany is rare, because a start costs as much as many steps.

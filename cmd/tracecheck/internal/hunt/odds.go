@@ -21,6 +21,7 @@ type odds struct {
 
 	loss      float64 // that a message is lost
 	duplicate float64 // that a lost or delivered message arrives later
+	late      float64 // that a server gets old messages when it has changed
 	reorder   float64 // that a message overtakes others; at a tenth of that, a client or a timer acts before the messages arrive
 }
 
@@ -51,7 +52,7 @@ const (
 	oddsOfReadInBetween  = 0.3  // after each of them
 
 	oddsToIsolateInTransfer = 0.5
-	oddsOfCurrentTerm       = 0.5  // that the messages which are delivered again may be of the current term
+	oddsOfOneLateKind       = 0.6  // see [walker.deliverLate]
 	oddsThatLastWordsArrive = 0.7  // before their sender is killed
 	oddsToExposeAfterKill   = 0.4  // see [walker.exposeState]
 	oddsToKillOthers        = 0.25 // together with one server
@@ -77,6 +78,7 @@ func (r *run) drawOdds() (o odds) {
 		o.loss = r.between(0.001, 0.2)
 		o.duplicate = r.between(0.002, 0.1)
 	}
+	o.late = r.between(0.05, 0.8)
 	o.reorder = r.between(0.02, 1)
 	return o
 }

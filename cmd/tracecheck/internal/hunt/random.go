@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"time"
-
-	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 // Random faults find what no scene was written for, such as the bugs that need a client at a follower.
@@ -22,7 +20,7 @@ func (r *run) partitionAtRandom() {
 
 func (r *run) minority() (string, rule) {
 	side := r.besides()[:1+r.rand.IntN(len(r.names)/2)]
-	return fmt.Sprintf("cut %s off", prose.List(side)), apart(side...)
+	return cutOffText(side), apart(side...)
 }
 
 // playRandomFaults plays all kinds of faults for about some election timeouts, while clients call all servers.

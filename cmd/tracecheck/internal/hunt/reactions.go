@@ -36,6 +36,12 @@ type eventKind struct {
 	unsynced                     string // see [power.Disk.Unsynced]
 }
 
+// changesServer reports whether old messages mean something else after the step; see late.go.
+func (h eventKind) changesServer() bool {
+	campaigns, installs := h.sent == ask.String(), h.got == snapshot.String()
+	return campaigns || h.leads || h.overlaps || installs
+}
+
 func newReactions() reactions {
 	return reactions{logs: map[string]tail{}, hasLed: map[*life]bool{}, seen: map[eventKind]int{}, usualFaults: map[eventKind][]injector{}}
 }
@@ -65,6 +71,8 @@ func (w *walker) stepAndReact() {
 	switch {
 	case h.unsynced != "" && w.happens(w.odds.crashUnsynced*rarity/float64(1+w.losses)):
 		w.kill(name)
+	case h.leads && h.hasLedBefore && w.happens(w.odds.late):
+		w.misleadLeader(name)
 	case h.leads && maySwapSides && w.happens(oddsToSwapSides):
 		w.swapSides(name)
 	case h.shortens && w.happens(w.odds.crashInOverwrite):
@@ -72,6 +80,8 @@ func (w *walker) stepAndReact() {
 		w.servers[name].life.damaged = true
 	case h.overlaps && h.hasLedBefore && w.happens(w.odds.reaction):
 		w.favourStaleServer(name)
+	case h.changesServer() && w.happens(w.odds.late*rarity):
+		w.deliverLate(name)
 	case !w.skipsFault() && w.happens(w.odds.reaction*rarity*rarity):
 		if w.usualFaults[h] == nil || w.happens(oddsOfNewReaction) {
 			w.usualFaults[h] = w.drawFaults()

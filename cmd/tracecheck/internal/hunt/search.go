@@ -31,7 +31,8 @@ func (h *hunt) stopsForDoubts(doubts int, length time.Duration) bool {
 
 // planRun alternates scenes (fixed sequences of faults) with random walks, and three servers with five.
 func (h *hunt) planRun(number int, learnt lessons) plan {
-	p := plan{nodes: h.Nodes, seed: rand.NewPCG(h.Seed, uint64(number)).Uint64(), drive: (*run).explore, firstScene: number, lessons: learnt}
+	p := plan{nodes: h.Nodes, seed: rand.NewPCG(h.Seed, uint64(number)).Uint64(), drive: (*run).explore, lessons: learnt}
+	p.firstScene = number + number/len(scenes) // so that every fourth run begins with each in turn, however many there are
 	if p.nodes == 0 {
 		p.nodes = []int{3, 3, 5}[number%3]
 	}

@@ -1,10 +1,6 @@
 package hunt
 
-import (
-	"fmt"
-
-	"github.com/tracecheck/tracecheck/internal/prose"
-)
+import "github.com/tracecheck/tracecheck/internal/prose"
 
 // The scenes of snapshots. Nothing says whether a Raft compacts its log, or after how many entries. So the first scene
 // tries it with ever more writes, and the others wait until a snapshot was seen.
@@ -68,47 +64,10 @@ func campaignFromSnapshot(s *stage) {
 	s.examine(m.to, m.from)
 }
 
-// staleSnapshot repeats a snapshot to a follower that has gone on, and later makes that follower answer reads.
-func staleSnapshot(s *stage) {
-	m := s.leaveBehind(s.others[0])
-	s.wait(0.5)
-	s.use(m.from, write, write, write)
-	s.wait(0.3)
-	s.set(fmt.Sprintf("cut %s off from %s", m.to, m.from), severed(m.to, m.from))
-	s.release("the snapshot to "+m.to+" again", m)
-	s.wait(0.1)
-	s.reboot(m.to)
-	s.examine(m.to, m.from)
-	if s.goesOn() {
-		s.readBack()
-	}
-}
-
 // snapshotOverConflict sends a snapshot to a deposed leader whose log is longer.
 func snapshotOverConflict(s *stage) {
 	s.depose(s.burst() + 20)
 	m := s.outrun(s.first)
 	s.install(m)
 	s.examine(m.to, m.from)
-}
-
-// snapshotOfOldLeader delivers a snapshot when its receiver is in a later term.
-func snapshotOfOldLeader(s *stage) {
-	m := s.leaveBehind(s.others[0])
-	s.elect(s.besides(m.from, m.to)[0], m.from, noLeaderReaches(m.to))
-	s.release("the old snapshot to "+m.to, m)
-	s.wait(0.2)
-}
-
-// snapshotThenOldRequest installs a snapshot that ends in an earlier term, and then repeats a request of that term.
-func snapshotThenOldRequest(s *stage) {
-	follower := s.others[0]
-	s.cutOff(follower)
-	s.writeBurst(s.burst())
-	s.elect(s.others[1], s.first, noLeaderReaches(follower))
-	s.connect()
-	s.install(s.need("a snapshot", func(m *message) bool { return m.is(snapshot) && m.to == follower }))
-	old := s.earlier(func(m *message) bool { return m.is(replicate) && m.to == follower && m.term == s.firstTerm })
-	s.release("an old request to "+follower, old[:min(len(old), 1)]...)
-	s.wait(0.2)
 }

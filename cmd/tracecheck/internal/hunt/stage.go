@@ -58,6 +58,10 @@ func (s *stage) set(fault string, rules ...rule) {
 
 func (s *stage) cutOff(name string) { s.set(fmt.Sprintf("cut %s off", name), apart(name)) }
 
+func (s *stage) sever(a, b string) { s.set(fmt.Sprintf("cut %s off from %s", a, b), severed(a, b)) }
+
+func cutOffText(side []string) string { return fmt.Sprintf("cut %s off", prose.List(side)) }
+
 func (s *stage) connect() {
 	if s.goesOn() {
 		s.heal()

@@ -59,7 +59,7 @@ func newWalker(r *run) *walker {
 	}
 	w.injectors = []injector{(*walker).isolate, (*walker).deposeLeader}
 	offer(true, (*walker).isolateReceiver, (*walker).favourStaleServer, (*walker).cutRandomLinks, (*walker).timeOutOthers)
-	offer(true, (*walker).deposeLeader, (*walker).favourCandidate, (*walker).sendCalls, (*walker).deliverOldMessages)
+	offer(true, (*walker).deposeLeader, (*walker).favourCandidate, (*walker).sendCalls, (*walker).deliverLate)
 	offer(mayCompact(r), (*walker).startBurst)
 	kills := r.Durable && r.happens(walksWithKills)
 	if kills {
