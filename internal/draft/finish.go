@@ -77,6 +77,9 @@ func (d *Draft) WithdrawAll() {
 	}
 }
 
+// IsPartial reports whether most lines were not sorted into kinds, as those of an application are in a long log.
+func (d *Draft) IsPartial() bool { return 2*d.skipped > d.lines }
+
 // HasRows reports whether any row of a step is no comment.
 func (d *Draft) HasRows() bool {
 	return slices.ContainsFunc(d.kinds, func(k *kind) bool { return k.isSure && k.step != "BeginRun" })

@@ -85,7 +85,7 @@ func (d *Draft) writeSettings(out *strings.Builder) {
 		}
 		fmt.Fprintf(out, "%-55s # %s\n", line, comment)
 	}
-	if slices.ContainsFunc(d.kinds, func(k *kind) bool { return k.step != "" && !k.isSure }) {
+	if d.IsPartial() || slices.ContainsFunc(d.kinds, func(k *kind) bool { return k.step != "" && !k.isSure }) {
 		setting(true, "draft: true", "nothing passes until you have decided on the guesses, and deleted this line")
 	}
 	setting(d.countsFromZero(), "firstIndex: 0", "if the first entry has index 0, and an empty log ends at -1")

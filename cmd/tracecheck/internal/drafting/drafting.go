@@ -54,6 +54,10 @@ func ofSources(ctx context.Context, sources []check.Source) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	with, err := try(ctx, d, sources)
+	if err != nil || d.IsPartial() && violationIn(with) == nil { // it passes nothing, so a long log need not be read once more
+		return d.String(), err
+	}
 	without, err := check.All(ctx, sources, check.Options{OnlyLogs: true})
 	switch {
 	case err != nil:
@@ -64,7 +68,6 @@ func ofSources(ctx context.Context, sources []check.Source) (string, error) {
 		return ofStates(without), nil
 	}
 	known := violationIn(without)
-	with, err := try(ctx, d, sources)
 	for err == nil && known == nil && violationIn(with) != nil {
 		withdraw(d, violationIn(with))
 		with, err = try(ctx, d, sources)
