@@ -27,6 +27,7 @@ import (
 //	commit x-0 120                             "commit x-0 120 by 7" is within the transaction of producer 7
 //	7 commits                                  or aborts
 //	group deleted
+//	after 90000                                so many milliseconds pass; "seen running" gives the last sign of life
 //	gap                                        records were compacted away
 func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
@@ -34,6 +35,7 @@ func TestConversations(t *testing.T) {
 			c := &consumers.Coordinator{Kept: func(partition string) bool { return partition[0] != 'y' }}
 			c.CreatedWith = func(topic string) int { return map[string]int{"z": 2}[topic] }
 			c.NoRewinds = d.HasArg("no-rewinds")
+			c.Now = 1_000_000
 			offset := int64(0)
 			for _, line := range strings.Split(d.Input, "\n") {
 				for _, record := range strings.Split(line, "; ") {
@@ -89,6 +91,10 @@ func say(t *testing.T, c *consumers.Coordinator, at int64, record string) {
 		}
 	} else if producer, end, _ := strings.Cut(record, " "); end == "commits" || end == "aborts" {
 		c.EndsTransaction(int64(number(producer)), end == "commits")
+	} else if wait, ok := strings.CutPrefix(record, "after "); ok {
+		c.Now += int64(number(wait))
+	} else if record == "seen running" {
+		c.Until = c.Now
 	} else if record == "group deleted" {
 		c.Gone("g")
 	} else if id, ok := strings.CutSuffix(record, " left"); ok {

@@ -22,6 +22,10 @@ type Coordinator struct {
 	// NoRewinds says that no client seeks back, and nobody resets offsets. An offset that falls is then a breach.
 	NoRewinds bool
 
+	// Now is when the current record was written, and Until when the cluster was last seen running. Both are in ms since 1970, and 0
+	// if unknown.
+	Now, Until int64
+
 	pending map[int64][]Commit // of the open transactions, by producer id
 	rewinds []Rewind
 
@@ -44,6 +48,7 @@ type group struct {
 	subscriptions map[string]subscription // by member
 	owned         map[string]bool         // the partitions of its last assignment; nil if none is known
 	partitions    map[string]int          // by topic: how many its assignments have shown to exist
+	unowned       *unowned                // what its present assignment leaves out; usually nil
 }
 
 // member is a member of a group, with the partitions that it owns.
@@ -93,7 +98,10 @@ func (c *Coordinator) group(name string) *group {
 }
 
 // Gone records that a consumer group was deleted.
-func (c *Coordinator) Gone(name string) { delete(c.groups, name) }
+func (c *Coordinator) Gone(name string) {
+	c.endsAssignment(name, c.group(name))
+	delete(c.groups, name)
+}
 
 // Generation checks a new generation of a classic consumer group. strict means that its assignor gives each partition to
 // one member.
@@ -132,6 +140,9 @@ func (c *Coordinator) rises(at int64, name string, g *group, epoch int32) {
 			because(g.at, "the group is in epoch %d", g.epoch)
 	} else if g.known {
 		c.tallies[groupEpochsRise].Verified++
+	}
+	if epoch != g.epoch {
+		c.endsAssignment(name, g)
 	}
 	g.epoch, g.at, g.known = epoch, at, true
 }
@@ -240,4 +251,9 @@ func (b breach) because(at int64, format string, args ...any) {
 }
 
 // Finish returns what was found.
-func (c *Coordinator) Finish() ([]spec.Breach, []spec.Tally) { return c.found, c.tallies[:] }
+func (c *Coordinator) Finish() ([]spec.Breach, []spec.Tally) {
+	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
+		c.judgeLastAssignment(name, c.groups[name])
+	}
+	return c.found, c.tallies[:]
+}

@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,6 +10,49 @@ import (
 
 // A stable consumer group has an owner for every partition of its topics. But a topic may get more partitions at any time,
 // and the group hears of that a little later. So a partition counts only if it is known to be older than the assignment.
+//
+// Some clients first join without any metadata, and mend that empty assignment within milliseconds. So an assignment counts only
+// if it lasts.
+
+// These are in milliseconds.
+const (
+	lasting = 60_000 // longer than the default session timeout, for which a group waits if such a client dies at once
+	mending = 1_000  // a copy that ends this soon after an assignment may lack the one that mends it
+)
+
+// unowned is a partition that an assignment leaves out.
+type unowned struct {
+	partition string
+	epoch     int32
+	at, since int64 // the offset and the time of the assignment
+}
+
+// endsAssignment reports a partition that a group has left out for long, now that it has another assignment, or none.
+func (c *Coordinator) endsAssignment(name string, g *group) {
+	if u := g.unowned; u != nil && u.since > 0 && c.Now-u.since > lasting {
+		c.reportUnowned(name, u)
+	}
+	g.unowned = nil
+}
+
+// judgeLastAssignment reports a partition that a group still leaves out at the end.
+func (c *Coordinator) judgeLastAssignment(name string, g *group) {
+	u := g.unowned
+	if u == nil {
+		return
+	}
+	// The sign of life comes from another log, and so may be a little older.
+	if isNew := c.Until > 0 && max(c.Until-u.since, u.since-c.Until) < mending; !isNew {
+		c.reportUnowned(name, u)
+	}
+	g.unowned = nil
+}
+
+func (c *Coordinator) reportUnowned(name string, u *unowned) {
+	topic, _ := split(u.partition)
+	c.breach(everyOwned, u.at, "consumer group %s is stable in epoch %d and subscribes to %s, but no member owns %s: nobody reads its records",
+		name, u.epoch, topic, u.partition)
+}
 
 // Subscribes records the topics of a member, under the new protocol. strict means that its assignor leaves no partition out.
 func (c *Coordinator) Subscribes(name, id string, topics []string, strict bool) {
@@ -87,13 +131,12 @@ func (c *Coordinator) allOwned(at int64, name string, g *group, inTransit map[st
 	for _, topic := range slices.Sorted(maps.Keys(subscribed)) {
 		for n := range max(assigned[topic], c.knownPartitions(g, topic, assigned[topic] > 0)) {
 			if p := topic + "-" + strconv.Itoa(n); !owned[p] && !inTransit[p] {
-				c.breach(everyOwned, at, "consumer group %s is stable in epoch %d and subscribes to %s, but no member owns %s: nobody reads its records",
-					name, g.epoch, topic, p)
+				g.unowned = cmp.Or(g.unowned, &unowned{p, g.epoch, at, c.Now})
 				return
 			}
 		}
 	}
-	if len(owned) > 0 {
+	if c.endsAssignment(name, g); len(owned) > 0 {
 		c.tallies[everyOwned].Verified++
 	}
 }
