@@ -133,6 +133,9 @@ type Disk struct {
 	Beyond ID       // the last readable entry after the damage
 	Notes  []string // what was not read, and why
 
+	// Dropped says in whole sentences what the records did that this disk has, and the most up-to-date one lacks. A replay finds them.
+	Dropped []string
+
 	// Findings are the conflicts that a replay of all disks has found with this one. They take the place of the others in the text.
 	Findings []Conflict
 

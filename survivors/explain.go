@@ -51,6 +51,9 @@ func (r *Result) Reasons() []string {
 		}
 	}
 	for _, d := range r.Disks {
+		for _, text := range d.Dropped {
+			s.say("%s", text)
+		}
 		r.explainLeftOut(&s, d)
 		if misfit, _ := d.Misfit(); misfit != "" {
 			s.say("Check `etcdctl member list` after the start: %s.", misfit)

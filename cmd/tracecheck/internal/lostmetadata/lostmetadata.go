@@ -7,6 +7,7 @@ package lostmetadata
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/kraftmetadata"
 	"github.com/tracecheck/tracecheck/check"
@@ -18,7 +19,7 @@ import (
 var rules = []string{"I01", "I04", "K23", "K32"}
 
 // AddFindings checks the metadata logs on Kafka's disks, and adds each loss or separate quorum to the findings of a disk.
-// It leaves the disks of other systems alone.
+// It also names the records that a restart would drop. It leaves the disks of other systems alone.
 func AddFindings(disks []*survivors.Disk) error {
 	paths := metadataLogs(disks)
 	if paths == nil {
@@ -26,6 +27,7 @@ func AddFindings(disks []*survivors.Disk) error {
 	}
 	reports, err := check.Files(paths, check.Options{Options: replay.Options{Only: rules}})
 	for _, r := range reports {
+		addDropped(disks, r.Summary.Notes)
 		for _, f := range r.Findings {
 			isProved := r.Adapter == kraftmetadata.Adapter.Name && f.Verdict() == replay.Violation
 			namesCause := f.Help != "" // otherwise it says no more than the comparison of the disks
@@ -38,6 +40,16 @@ func AddFindings(disks []*survivors.Disk) error {
 		}
 	}
 	return err
+}
+
+// addDropped gives each note about dropped records to the disk that it names first, as in "node 3 has records that …".
+func addDropped(disks []*survivors.Disk, notes []replay.Note) {
+	for _, note := range notes {
+		if words := strings.Fields(note.Text); note.Topic == "dropped" {
+			d := diskOf(disks, words[1])
+			d.Dropped = append(d.Dropped, strings.ToUpper(note.Text[:1])+note.Text[1:]+".")
+		}
+	}
 }
 
 // metadataLogs returns the directories and archives that hold Kafka's records, each once.

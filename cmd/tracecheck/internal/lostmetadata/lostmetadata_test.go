@@ -28,3 +28,10 @@ func TestSurvivorsDoubtWhatASnapshotHides(t *testing.T) {
 	require.Contains(t, headline, "If somebody has deleted topic ledger, which node 1 has and node 2 lacks")
 	require.NotContains(t, headline, "no committed record is lost")
 }
+
+func TestSurvivorsNameWhatARestartDrops(t *testing.T) {
+	found, err := disks.Read([]string{"../../../../check/testdata/records/dropped"})
+	require.NoError(t, err)
+	require.NoError(t, AddFindings(found))
+	require.Contains(t, strings.Join(survivors.Compare(found).Reasons(), " "), "They deleted topic customers")
+}
