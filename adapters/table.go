@@ -107,7 +107,11 @@ func (r *row) locate(line []byte) []int {
 	case r.matches == nil:
 		return []int{from, from + len(r.wording)}
 	}
-	return r.matches().FindSubmatchIndex(line)
+	m := match{r, line, r.matches().FindSubmatchIndex(line)}
+	if m.at != nil && r.Differ[0] != "" && m.value(r.Differ[0]) == m.value(r.Differ[1]) {
+		return nil
+	}
+	return m.at
 }
 
 // match is a message in a line. Its row is nil if there is none.

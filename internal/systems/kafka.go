@@ -23,6 +23,17 @@ var Kafka = &System{
 			Built:    `java.lang.IllegalStateException: Received request or response with leader OptionalInt[2] and epoch 9 which is inconsistent with current leader OptionalInt.empty and epoch 0`,
 		},
 		{
+			// KafkaRaftClient.hasConsistentLeader accepts any leader of another epoch, except the node itself.
+			Text:     "which is inconsistent with current leader",
+			Pattern:  `Received request or response with leader .* and epoch (?P<epoch>\d+) which is inconsistent with current leader \S+ and epoch (?P<own>\d+).*`,
+			Differ:   [2]string{"epoch", "own"},
+			Rule:     LogLost,
+			Means:    "this node was told that it leads epoch ${epoch}, while it is in epoch ${own}: it has an old or empty disk, or another node has the same id",
+			Next:     "check whether its data directory was emptied or replaced, and that each node.id is used once",
+			Versions: "2.8 to 3.9",
+			Built:    `java.lang.IllegalStateException: Received request or response with leader OptionalInt[2] and epoch 9 which is inconsistent with current leader OptionalInt[0] and epoch 6`,
+		},
+		{
 			Text:     "which is inconsistent with current leader",
 			Pattern:  `Received request or response with leader .* which is inconsistent with current leader.*`,
 			Unless:   `current leader OptionalInt.empty`,

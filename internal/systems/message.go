@@ -20,6 +20,9 @@ type Message struct {
 	// called count add up to a number of writes or lines. An alarm quotes what its pattern matches.
 	Pattern, Unless string
 
+	// Differ names two groups of Pattern that must not have the same text. Mostly it is empty.
+	Differ [2]string
+
 	Rule   *spec.Rule    // of an alarm
 	Kind   spec.NoteKind // of any other message
 	Cause  spec.Cause
