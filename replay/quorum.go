@@ -72,6 +72,13 @@ func (t *trial) coverOutdated(s *Summary) {
 	})
 }
 
+// coverUnfetched lists the offsets that the copy of a running quorum lacks.
+func (t *trial) coverUnfetched(s *Summary) {
+	if m, isKRaft := t.first.Protocol.(*kraft.Machine); isKRaft && m.Unfetched() != "" {
+		s.Cover(Aspect{Topic: "history", Text: m.Unfetched(), Needs: "the directory __cluster_metadata-0 of a node that still has them"})
+	}
+}
+
 // Opinion is what KRaft.tla says of a whole trace.
 type Opinion struct {
 	Module

@@ -215,6 +215,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	t.noteHazards(s, c.options.Skip)
 	t.noteDropped(s)
 	t.coverOutdated(s)
+	t.coverUnfetched(s)
 	t.noteUnproved(s)
 	switch {
 	case t.calls:

@@ -26,13 +26,19 @@ func (s *Stream) Batches(first int64, batches []byte, anew bool) {
 	n.started = !anew
 }
 
-// Snapshot adds a snapshot, at whose end the log begins anew.
+// Snapshot adds a snapshot. The log begins anew at its end, unless the batches before have led up to it.
 func (s *Stream) Snapshot(end int64, epoch int32, content []byte) {
 	snapshot := file{path: fmt.Sprintf("%020d-%010d.checkpoint", end, epoch), offset: end, epoch: int64(epoch), fetched: content}
 	if content == nil {
 		snapshot.fetched = []byte{}
 	}
-	s.nodes[0].continueWith(&Folder{segments: []file{{offset: end, fetched: []byte{}}}, snapshots: []file{snapshot}})
+	n := s.nodes[0]
+	isReached := n.batch.Base < end && end <= n.end && n.epoch == epoch // Kafka 3 may end a snapshot within a batch
+	if isReached {
+		end = n.end
+	}
+	n.continueWith(&Folder{segments: []file{{offset: end, fetched: []byte{}}}, snapshots: []file{snapshot}})
+	n.started = isReached
 }
 
 // Answers adds lines of [AnswersFile].

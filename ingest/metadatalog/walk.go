@@ -24,7 +24,7 @@ func (f *Folder) Walk(each func(*metadata.Record), config func(record []byte)) (
 		defer in.Close()
 		last = max(last, Records(in, each, config))
 	}
-	if len(f.segments) == 0 || f.segments[0].offset > 0 {
+	if !f.FromStart() {
 		for _, s := range f.snapshots {
 			if len(f.segments) == 0 || s.offset >= f.segments[0].offset {
 				read(s.path)
@@ -38,8 +38,14 @@ func (f *Folder) Walk(each func(*metadata.Record), config func(record []byte)) (
 	return last
 }
 
-// FromStart reports whether the log begins with the first record of the cluster.
-func (f *Folder) FromStart() bool { return len(f.segments) > 0 && f.segments[0].offset == 0 }
+// FromStart reports whether the log begins with the first metadata record of the cluster. The copy of a running quorum may lack
+// offset 0, which is a LeaderChange.
+func (f *Folder) FromStart() bool {
+	if len(f.segments) == 0 {
+		return false
+	}
+	return f.segments[0].offset == 0 || f.segments[0].offset == 1 && f.Address != ""
+}
 
 // Records is [Folder.Walk] for the batches of one segment or snapshot.
 func Records(in io.Reader, each func(*metadata.Record), config func(record []byte)) (last int64) {

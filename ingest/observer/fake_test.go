@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -27,6 +28,9 @@ type fake struct {
 	diverges *Position // the answer to the next Fetch
 	snapshot []byte    // of what lies below start, in pieces of 3 bytes
 	start    Position
+	retained []Position // the snapshots of a leader that answers as Kafka does, oldest first; nil for one that has only start
+	lacks    int16      // its error for any other snapshot
+	logStart int64      // of that leader
 	batches  []byte
 	peers    []*fake // that it lists as the controllers 1, 2 and so on; nil as before Kafka 3.7
 	isBroker bool
@@ -144,6 +148,10 @@ func (f *fake) answer(request kmsg.Request) kmsg.Response {
 		at := int(r.Topics[0].Partitions[0].Position)
 		p := kmsg.NewFetchSnapshotResponseTopicPartition()
 		p.Size, p.Bytes = int64(len(f.snapshot)), f.snapshot[at:min(at+3, len(f.snapshot))]
+		id := r.Topics[0].Partitions[0].SnapshotID
+		if f.retained != nil && !slices.Contains(f.retained, Position{id.EndOffset, id.Epoch}) {
+			p.ErrorCode = f.lacks
+		}
 		a := r.ResponseKind().(*kmsg.FetchSnapshotResponse)
 		a.Topics = []kmsg.FetchSnapshotResponseTopic{{Topic: topicName, Partitions: []kmsg.FetchSnapshotResponseTopicPartition{p}}}
 		return a
@@ -153,7 +161,7 @@ func (f *fake) answer(request kmsg.Request) kmsg.Response {
 
 func (f *fake) fetch(asked kmsg.FetchRequestTopicPartition) kmsg.FetchResponseTopicPartition {
 	p := kmsg.NewFetchResponseTopicPartition()
-	p.HighWatermark = f.high
+	p.HighWatermark, p.LogStartOffset = f.high, max(f.logStart, f.start.Offset)
 	p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = f.leader, f.epoch
 	switch {
 	case asked.CurrentLeaderEpoch < f.epoch:
@@ -167,20 +175,36 @@ func (f *fake) fetch(asked kmsg.FetchRequestTopicPartition) kmsg.FetchResponseTo
 		f.diverges = nil
 	case asked.FetchOffset < f.start.Offset:
 		p.SnapshotID.EndOffset, p.SnapshotID.Epoch = f.start.Offset, f.start.Epoch
+	case f.sendsSnapshot(asked):
+		newest := f.retained[len(f.retained)-1]
+		p.SnapshotID.EndOffset, p.SnapshotID.Epoch = newest.Offset, newest.Epoch
 	default:
 		for at := 0; ; {
 			b, ok := firstBatch(f.batches[at:])
 			if !ok {
 				break
 			}
-			if b.base >= asked.FetchOffset {
+			if b.last >= asked.FetchOffset {
 				p.RecordBatches = f.batches[at:]
+				if f.retained != nil { // so that a log takes several answers
+					p.RecordBatches = p.RecordBatches[:b.size]
+				}
 				break
 			}
 			at += b.size
 		}
 	}
 	return p
+}
+
+// sendsSnapshot has the conditions under which Kafka does that.
+func (f *fake) sendsSnapshot(asked kmsg.FetchRequestTopicPartition) bool {
+	if f.retained == nil {
+		return false
+	}
+	oldest := f.retained[0]
+	isOtherStart := asked.FetchOffset == f.logStart && asked.LastFetchedEpoch != oldest.Epoch
+	return asked.FetchOffset < max(1, f.logStart) || isOtherStart || asked.LastFetchedEpoch < oldest.Epoch
 }
 
 // made is a batch of records without content, from base to last.

@@ -22,7 +22,7 @@ type Feed struct {
 }
 
 // Feed follows the quorum until ctx ends. If limit is not 0, it ends that long after it has caught up. A mirror
-// without a folder keeps no copy. Call [Mirror.Begin] next: after its answers, the elections of the past are no news.
+// without a folder keeps no copy. Call [Mirror.Begin] next.
 func (m *Mirror) Feed(ctx context.Context, name string, limit time.Duration) *Feed {
 	m.stream, m.anew = metadatalog.NewStream(name), true
 	return &Feed{Stream: m.stream, mirror: m, ctx: ctx, limit: limit}

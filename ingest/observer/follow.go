@@ -20,7 +20,7 @@ type Sink interface {
 	// Append takes whole batches that follow the ones before; all of them are committed.
 	Append(first int64, batches []byte) error
 	// Snapshot receives a snapshot whose last record has offset at.Offset-1 and epoch at.Epoch. The log continues at
-	// at.Offset.
+	// at.Offset. The batches before it may have been given too.
 	Snapshot(at Position, content []byte) error
 	// Diverged: the leader's log is another one from at on, though all that was given was committed. The next Append
 	// begins at at.
@@ -32,7 +32,8 @@ var ErrNoLeader = errors.New("no controller that answers is the leader")
 
 // Follow reads one answer's worth of the log behind at into sink, and returns the new position and the high watermark of
 // the answer, -1 if the leader does not know it yet. It waits up to waitMillis for something new.
-// After ErrNoLeader, or a connection's failure, Views finds the next leader.
+// From the zero position it reads all that the leader has retained. After ErrNoLeader, or a connection's failure, Views finds
+// the next leader.
 func (q *Quorum) Follow(ctx context.Context, at Position, waitMillis int32, sink Sink) (Position, int64, error) {
 	if q.leader < 0 {
 		return at, -1, ErrNoLeader
@@ -40,19 +41,24 @@ func (q *Quorum) Follow(ctx context.Context, at Position, waitMillis int32, sink
 	if at.Epoch > q.epoch { // the quorum has begun again
 		return Position{}, -1, sink.Diverged(Position{})
 	}
+	if held := q.heldBack; at.Offset == 0 {
+		q.heldBack = nil
+	} else if held.isDue(at) {
+		q.heldBack = nil
+		return at, -1, sink.Snapshot(held.end, held.content)
+	}
 	c := q.controllers[q.leader]
-	f, err := c.fetch(ctx, q.epoch, at.Offset, at.Epoch, waitMillis)
+	f, err := c.fetch(ctx, q.epoch, at.Offset, q.lastFetchedEpoch(at), waitMillis)
 	if err != nil {
 		if !errors.Is(err, kerr.ClusterAuthorizationFailed) {
 			q.leader = -1
 		}
 		return at, -1, err
 	}
-	switch err := kerr.ErrorForCode(f.ErrorCode); {
+	switch err = kerr.ErrorForCode(f.ErrorCode); {
 	case errors.Is(err, kerr.NotLeaderForPartition), errors.Is(err, kerr.FencedLeaderEpoch), errors.Is(err, kerr.UnknownLeaderEpoch),
 		kerr.IsRetriable(err): // such as BROKER_NOT_AVAILABLE from a leader that shuts down
-		q.leader = -1
-		return at, -1, ErrNoLeader
+		return at, -1, q.loseLeader(ErrNoLeader)
 	case err != nil:
 		return at, -1, fmt.Errorf("%s: %w", c.address, err)
 	case f.DivergingEpoch.EndOffset >= 0:
@@ -62,39 +68,54 @@ func (q *Quorum) Follow(ctx context.Context, at Position, waitMillis int32, sink
 		}
 		return to, f.HighWatermark, sink.Diverged(to)
 	case f.SnapshotID.EndOffset >= 0:
-		to := Position{f.SnapshotID.EndOffset, f.SnapshotID.Epoch}
-		if to.Offset < at.Offset {
-			return Position{}, f.HighWatermark, sink.Diverged(Position{})
-		}
-		content, err := c.snapshot(ctx, q.epoch, to)
-		if err != nil {
-			q.leader = -1 // it may have lost its office, or replaced the snapshot
-			return at, f.HighWatermark, err
-		}
-		q.snapshotEnd = to.Offset
-		return to, f.HighWatermark, sink.Snapshot(to, content)
+		at, err = q.followSnapshot(ctx, c, at, f, sink)
+	default:
+		at, err = q.committed(at, f, sink)
 	}
-	return committed(at, f, sink)
+	return at, f.HighWatermark, err
+}
+
+// loseLeader has the next round look for the leader again, and returns err.
+func (q *Quorum) loseLeader(err error) error {
+	q.leader = -1
+	return err
+}
+
+// followSnapshot handles an answer that names a snapshot in place of records.
+func (q *Quorum) followSnapshot(ctx context.Context, c *controller, at Position, f fetched, sink Sink) (Position, error) {
+	to := Position{f.SnapshotID.EndOffset, f.SnapshotID.Epoch}
+	if to.Offset < at.Offset {
+		return Position{}, sink.Diverged(Position{})
+	}
+	content, err := c.snapshot(ctx, q.epoch, to)
+	if err != nil {
+		return at, q.loseLeader(err) // it may have lost its office, or replaced the snapshot
+	}
+	q.snapshotEnd, q.heldBack = to.Offset, nil
+	if at.Offset == 0 && f.LogStartOffset < to.Offset {
+		return q.beginHistory(ctx, c, f.LogStartOffset, &snapshot{to, content}, sink)
+	}
+	return to, sink.Snapshot(to, content)
 }
 
 // committed gives sink the batches of an answer that lie below its high watermark: a leader sends what it has, committed
-// or not.
-func committed(at Position, f fetched, sink Sink) (Position, int64, error) {
+// or not. It stops where a snapshot that was held back is due.
+func (q *Quorum) committed(at Position, f fetched, sink Sink) (Position, error) {
 	from, size := at, 0
-	for {
+	for !q.heldBack.isDue(at) {
 		b, ok := firstBatch(f.RecordBatches[size:])
 		if !ok || b.last >= f.HighWatermark {
 			break
 		}
 		if b.base != at.Offset {
-			return from, f.HighWatermark, fmt.Errorf("a batch at offset %d where %d was asked for", b.base, at.Offset)
+			return from, fmt.Errorf("a batch at offset %d where %d was asked for", b.base, at.Offset)
 		}
 		at, size = Position{b.last + 1, b.epoch}, size+b.size
 	}
 	if size == 0 {
-		return from, f.HighWatermark, nil
+		return from, nil
 	}
-	return at, f.HighWatermark, sink.Append(from.Offset, f.RecordBatches[:size])
+	return at, sink.Append(from.Offset, f.RecordBatches[:size])
 }
 
 // snapshot fetches a snapshot in pieces.

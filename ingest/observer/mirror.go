@@ -15,7 +15,8 @@ import (
 // A Mirror copies a quorum into a folder. Its __cluster_metadata-0 has the snapshots and segments, and the answers of the
 // controllers in describe.txt. If a new leader's log contradicts the copy, the rest goes to diverged-1/__cluster_metadata-0.
 type Mirror struct {
-	news *news // a pointer keeps Mirror comparable; nil unless somebody wants them
+	news     *news     // a pointer keeps Mirror comparable; nil unless somebody wants them
+	progress *progress // the same
 
 	quorum *Quorum
 	folder string
@@ -67,8 +68,12 @@ func (m *Mirror) Begin(ctx context.Context) (hasLeader bool, err error) {
 		if err := cmp.Or(ctx.Err(), q.refusedLogin(), err); err != nil {
 			return false, err
 		}
+		m.polled = time.Now()
+		if m.stream != nil && q.isCalm() && q.leader >= 0 { // without the log, these answers would say that all is well
+			m.pending, m.goal = q.answers(), q.followed.last.HighWatermark
+			return true, nil
+		}
 		if err := m.note(q.answers()); err != nil || q.isCalm() || round == rounds {
-			m.polled = time.Now()
 			return q.leader >= 0, err
 		}
 		wait(ctx, interval)
@@ -124,7 +129,9 @@ func (m *Mirror) step(ctx context.Context) error {
 	if err == nil && at == m.at { // a leader with uncommitted records answers at once
 		wait(ctx, interval/20)
 	}
-	m.at, m.failure, m.caughtUp = at, cmp.Or(unanswered, err), err == nil && high >= 0 && at.Offset >= high && !m.anew
+	isAtEnd := high >= 0 && at.Offset >= high && q.heldBack == nil
+	m.at, m.failure, m.caughtUp = at, cmp.Or(unanswered, err), err == nil && isAtEnd && !m.anew
+	m.progress.reach(at.Offset, high, time.Now())
 	if q.leader < 0 {
 		return nil
 	}

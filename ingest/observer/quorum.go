@@ -25,7 +25,10 @@ type Quorum struct {
 	epoch  int32
 	leader int
 
-	snapshotEnd int64         // of the last snapshot that was fetched
+	heldBack *snapshot // the newest one, while the log before it is read; otherwise nil
+	logStart int64     // of the leader that has sent it
+
+	snapshotEnd int64         // of the newest snapshot that was fetched
 	asked       []*controller // in the last round
 	followed    *controller   // the last one that was the leader
 	voters      []int32       // by its description; nil before the first

@@ -1,6 +1,9 @@
 package kraft
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // tracecheck can fetch the metadata log from a running quorum. The machine keeps that log as a node of its own, with node.fetched set.
 // It has only committed records, so it should only ever grow. If a leader's log contradicts it, the fetch begins again at an earlier
@@ -29,6 +32,7 @@ func (m *Machine) fetchesFrom(n *node, offset uint64, anew bool) {
 		return
 	}
 	m.commitFetched(n)
+	n.skipTo(offset)
 	if n.disk.known && offset < n.disk.end {
 		n.rewind = &rewind{n.fetchedSoFar(), m.here(n, sprintf("gets other records from offset %d on", offset)), m.record.losses}
 		n.disk, n.image = diskLog{end: offset}, nil
@@ -41,6 +45,41 @@ func (m *Machine) fetchesFrom(n *node, offset uint64, anew bool) {
 			t.holders.Remove(n.id)
 			t.awaited = true
 		}
+	}
+}
+
+// A span is the offsets from first to last.
+type span struct{ first, last uint64 }
+
+// skipTo notes the offsets that a fetched log lacks if it goes on at an offset.
+func (n *node) skipTo(offset uint64) {
+	first := n.disk.end
+	if k := len(n.skipped); k > 0 {
+		first = max(first, n.skipped[k-1].last+1)
+	}
+	if first < offset {
+		n.skipped = append(n.skipped, span{first, offset - 1})
+	}
+}
+
+// Unfetched names the part of the metadata log that a running quorum has not sent. It is empty if there is none.
+func (m *Machine) Unfetched() string {
+	var spans []string
+	for _, n := range m.nodes {
+		if n == nil {
+			continue
+		}
+		for _, s := range n.skipped {
+			spans = append(spans, sprintf("%d to %d", s.first, s.last))
+		}
+	}
+	switch list := prose.List(spans); list {
+	case "":
+		return ""
+	case "0 to 0":
+		return "the first election (offset 0), which the leader has not sent"
+	default:
+		return "offsets " + list + " of the metadata log, which the leader has not sent"
 	}
 }
 

@@ -22,11 +22,12 @@ type diskLog struct {
 	votersRef spec.Ref
 	voterIDs  spec.Set // by that record, or by a later LeaderChange
 
-	whole        bool // every record from offset 0 on was read
+	whole        bool // every metadata record from offset 0 on was read
 	contradicted bool // another log begins with a different record of the same epoch, so the two are of separate quorums
 
-	founders spec.Set // the voters that its record at offset 0 lists; empty if that was not read
-	ledTwice uint64   // an epoch that a second leader continues in this log; usually 0
+	founders      spec.Set // the voters that its record at offset 0 lists; empty if that was not read
+	foundedStatic bool     // those came from controller.quorum.voters
+	ledTwice      uint64   // an epoch that a second leader continues in this log; usually 0
 }
 
 // text describes where the log ends so far.
@@ -85,9 +86,11 @@ const keptEpochs = 1 << 14
 
 // logBegins checks that a snapshot covers everything before the start of a log.
 func (m *Machine) logBegins(n *node, a *Action) {
-	m.fetchesFrom(n, a.Offset, a.Offset == 0)
-	n.disk = diskLog{end: a.Offset, whole: a.Offset == 0}
-	n.image, n.load = metadata.New(a.Offset == 0), nil
+	// A leader with a snapshot does not serve offset 0. That is a LeaderChange, so a fetched log from 1 on has every metadata record.
+	isWhole := a.Offset == 0 || a.Offset == 1 && n.fetched
+	m.fetchesFrom(n, a.Offset, isWhole)
+	n.disk = diskLog{end: a.Offset, whole: isWhole}
+	n.image, n.load = metadata.New(isWhole), nil
 	m.arrives(n, a.Offset)
 	truth := spec.Unknown
 	if a.HasEpoch || a.Offset == 0 {
@@ -256,11 +259,11 @@ func (m *Machine) matches(n *node, a *Action) {
 	}
 	if m.check(LogsMatch, truth) {
 		b := m.breach(LogsMatch, n, spec.FieldLastIndex, spec.FieldEntryTerm, spec.FieldEntryHash)
-		other := &m.node(at.server).disk
+		other := m.node(at.server)
 		if a.Base == 0 {
-			n.disk.contradicted, other.contradicted = true, true
+			n.disk.contradicted, other.disk.contradicted = true, true
 		}
-		m.explainMismatch(b, &n.disk, other)
+		m.explainMismatch(b, n, other)
 		b.Message = sprintf("the logs of servers %s and %s hold different batches at offset %d of epoch %d", m.base.Name(at.server), m.base.Name(n.id), a.Base, a.Epoch)
 		m.because(b, at.ref, at.server, sprintf("ends at %d, checksum %d", at.end, at.content))
 		b.Allowed = sprintf("a batch that ends at %d, with checksum %d", at.end, at.content)

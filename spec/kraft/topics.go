@@ -194,14 +194,26 @@ func (m *Machine) logHoldsTopics(n *node) {
 		b.Help = copyFirst + sprintf("The lost records are still on the disk of %s. ", m.logName(holders[0])) + causesOfLoss
 		if n.disk.contradicted {
 			b.Message = sprintf("the quorum of %s lacks %s, which that of %s has committed", m.logName(n.id), describeTopics(lost), m.logName(holders[0]))
-			b.Help = causesOfSplit
+			b.Help = splitBrain + m.foundingOf(n, m.node(holders[0])) + copyEachNode
 		}
 	} else if broker := &m.node(lost[0].proof.server).disk; !broker.known || !m.hasMajorityOfDisks(n) {
 		b.Doubt("this log is older than the directory")
 		b.Message = sprintf("a broker has a directory of %s, which the log of %s neither creates nor deletes", describeTopics(lost), m.logName(n.id))
 		b.Help = "committed metadata is lost, unless this log is older than the directory. Check __cluster_metadata-0 of that broker and of all controllers together"
 	}
+	if namesakes := m.namesakesIn(n, lost); namesakes != nil {
+		b.Message += sprintf(". It has %s only with another id", describeTopics(namesakes))
+	}
 	m.cite(b, evidence{n.disk.ref, n.id, sprintf("has a log from offset 0 to %d without it", n.disk.end-1)}, lost[0].proof)
+}
+
+// namesakesIn returns the topics of a log that have the name of a lost one.
+func (m *Machine) namesakesIn(n *node, lost []*topic) []*topic {
+	isLost := map[string]bool{}
+	for _, t := range lost {
+		isLost[t.name] = true
+	}
+	return m.sortedTopics(func(t *topic) bool { return isLost[t.name] && t.holders.Has(n.id) })
 }
 
 // hasMajorityOfDisks reports whether the logs were read of a majority of the voters that a log lists. One of those has every

@@ -2,6 +2,8 @@ package source
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -19,6 +21,9 @@ func newCluster(a *address) (cluster, error) {
 	c := cluster{address: a}
 	if a.options.Has("topics") {
 		c.topics = strings.Split(strings.Join(a.options["topics"], ","), ",")
+	}
+	if slices.Contains(c.topics, metadataTopic) {
+		return c, errors.New("no broker serves the topic " + metadataTopic + ". " + askControllers)
 	}
 	return c, nil
 }

@@ -17,6 +17,8 @@ var hostsAndPort = regexp.MustCompile(`^(?:(?:[\w.-]+|\[[0-9a-fA-F:]+\]):(\d{4,5
 const askVault = "Vault cannot be asked. Save the log of each server, as with `journalctl -u vault > logs/vault-1.log`, and run: " +
 	"tracecheck check logs/; `vault operator raft autopilot state` shows how its servers stand now"
 
+const askControllers = "To read the metadata log, ask the controllers: tracecheck check kraft://CONTROLLER:9093"
+
 // Mistaken says what to write in place of an argument that is no file, and looks like an address. For any other it returns nil.
 func Mistaken(arg string) error {
 	name, _ := withoutSecrets(arg)
@@ -46,12 +48,22 @@ func Mistaken(arg string) error {
 	return nil
 }
 
-// VariableFor says which environment variable takes the place of a flag of etcdctl, consul, nomad or nats. It is empty for any
+// kafkaFlags has what to write in place of the flags of Kafka's tools.
+var kafkaFlags = map[string]string{
+	"bootstrap-server":     "name the cluster as an argument. To read the brokers' data: tracecheck check kafka://BROKER:9092. " + askControllers,
+	"bootstrap-controller": "name the cluster as an argument. " + askControllers,
+	"command-config":       "name the file in the address: tracecheck check 'kraft://CONTROLLER:9093?properties=FILE'",
+}
+
+// VariableFor says what takes the place of a flag of etcdctl, consul, nomad, nats or Kafka's tools. It is empty for any
 // other flag. If address is that of a system, it speaks only of that one.
 func VariableFor(flag, address string) string {
 	flag, _, _ = strings.Cut(flag, "=")
 	if flag == "endpoints" || flag == "http-addr" || flag == "address" {
 		return "name the cluster as an argument, such as etcd://HOST:2379, consul://HOST:8500 or nomad://HOST:4646"
+	}
+	if hint := kafkaFlags[flag]; hint != "" {
+		return hint
 	}
 	var all []string
 	for _, s := range systems.All {

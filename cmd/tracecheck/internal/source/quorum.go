@@ -56,7 +56,9 @@ func (q quorum) connect(folder string) (*observer.Quorum, *observer.Mirror, erro
 		}
 	}
 	controllers, err := observer.Connect(q.hosts, q.access.options()...)
-	return controllers, observer.NewMirror(controllers, folder), err
+	m := observer.NewMirror(controllers, folder)
+	m.ShowProgress(q.note)
+	return controllers, m, err
 }
 
 // setAside moves the copy of an earlier run into a folder of its own. It may have the only copy of lost records.

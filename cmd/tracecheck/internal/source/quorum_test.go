@@ -66,3 +66,11 @@ func TestAnEarlierCopyIsKept(t *testing.T) {
 	require.ErrorContains(t, setAside("."), "is a data directory")
 	require.DirExists(t, metadataLog)
 }
+
+func TestKafkasOwnWordsLeadToTheCommand(t *testing.T) {
+	a, err := parse("kafka://a:9092?topics=orders,__cluster_metadata")
+	require.NoError(t, err)
+	_, err = newCluster(a)
+	require.ErrorContains(t, err, "tracecheck check kraft://")
+	require.Contains(t, VariableFor("bootstrap-server", ""), "tracecheck check kraft://")
+}
