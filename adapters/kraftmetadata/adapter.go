@@ -60,6 +60,7 @@ type decoder struct {
 	folder   string // of the file; another folder means another server
 	end      uint64 // of the last batch, exclusive
 	hasEnd   bool
+	written  int64        // the time of the last batch, in ms since 1970; 0 if unknown
 	next     uint64       // the byte position after the last batch
 	buffered kraft.Action // a control batch whose first record is in the next line
 	holds    bool         // held is valid

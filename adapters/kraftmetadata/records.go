@@ -74,14 +74,27 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 	}
 	r.Reset()
 	r.Type = t
-	if r.Offset, known = value(rest, "offset: "); !known {
-		r.Offset = d.end
-	}
+	d.place(r, rest[:max(i, 0)])
 	if t != metadata.NotKnown && !recordjson.Read(r, all.Get("data")) {
 		return d.unread("a metadata record cannot be read")
 	}
 	d.own.Kind = kind
 	return adapters.Outcome{}
+}
+
+// place gives a record the offset and the time that its line shows before the payload. kafka-dump-log --skip-record-metadata prints
+// neither, so they come from the line of its batch, unless somebody has filtered that out.
+func (d *decoder) place(r *metadata.Record, head []byte) {
+	offset, isShown := value(head, "offset: ")
+	written, _ := value(head, "CreateTime: ")
+	switch isInBatch := d.hasEnd && 0 < d.expect && d.expect <= d.end; {
+	case isShown:
+		r.Offset, r.Time = offset, int64(written)
+	case isInBatch:
+		r.Offset, r.Time = d.expect-1, d.written
+	default:
+		r.NoOffset = true
+	}
 }
 
 // snapshotRecord reads the line of a record in a snapshot.

@@ -88,7 +88,8 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 	own.Kind, own.Base, own.Offset, own.Epoch, own.Content, own.Control = kraft.BatchHeld, base, last+1, epoch, uint32(crc), control
 	own.Fresh = d.dropped || d.hasEnd && base != d.end && d.dump && !d.contiguous(rest)
 	d.end, d.hasEnd, d.dropped, d.next = last+1, true, false, nextPosition(rest)
-	d.control = control
+	written, _ := value(rest, " CreateTime: ")
+	d.control, d.written = control, int64(written)
 	if at := bytes.Index(rest, []byte(" LeaderChange: ")); at >= 0 {
 		d.change(rest[at+len(" LeaderChange: "):])
 		return adapters.Outcome{}
@@ -322,7 +323,7 @@ func (d *decoder) quorumState(rest []byte) adapters.Outcome {
 func damage(_ *decoder, rest []byte) adapters.Outcome {
 	switch {
 	case bytes.HasSuffix(rest, []byte(".checkpoint: it is empty")):
-		return scan.Damaged("a snapshot is empty, as a power loss can leave it (KAFKA-15312); a node cannot start if that is its newest one")
+		return scan.Damaged("a snapshot is empty, as a power loss can leave it; a node cannot start if that is its newest one")
 	case bytes.Contains(rest, []byte(".checkpoint: ")):
 		return scan.Damaged("a snapshot is damaged")
 	}

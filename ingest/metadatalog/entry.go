@@ -36,6 +36,9 @@ func (e *Entry) AppendText(line []byte) []byte {
 		line = append(line, "snapshot "...)
 	}
 	line = strconv.AppendUint(append(line, "| offset: "...), e.Record.Offset, 10)
+	if e.Record.Time > 0 {
+		line = strconv.AppendInt(append(line, " CreateTime: "...), e.Record.Time, 10)
+	}
 	line, _, _ = appendPayload(append(line, " payload: "...), e.value, anyType) // read has accepted it
 	return recordjson.Hide(line)
 }
@@ -47,6 +50,7 @@ func (e *Entry) Copy() ingest.Decoded {
 	}
 	c := &Entry{Node: e.Node, Snapshot: e.Snapshot}
 	_, _ = c.read(int64(e.Record.Offset), bytes.Clone(e.value)) // it has been read before
+	c.Record.Time = e.Record.Time
 	return c
 }
 

@@ -44,7 +44,9 @@ func (n *node) record(of string, at *int64) {
 		case !known:
 			continue
 		case text == nil:
-			n.entry.Snapshot = at != nil
+			if n.entry.Snapshot = at != nil; !n.entry.Snapshot {
+				n.entry.Record.Time = max(n.batch.MaxTime, 0)
+			}
 			n.row, n.hasRow = ingest.Row{Offset: uint64(where), Decoded: n.entry}, true
 			return
 		}

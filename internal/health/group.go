@@ -39,6 +39,7 @@ type Group struct {
 	// Service has clauses about what the group manages, such as Kafka's brokers and partitions. Impaired says that clients suffer from it.
 	Service  []string
 	Impaired bool
+	Remedy   string // the next step that ends that, if the cause is known
 
 	// Gaps are clauses about what the evidence cannot show. They explain a health that is [Unknown].
 	Gaps []string

@@ -173,7 +173,15 @@ func (h *Health) Next() advice.Step {
 			return advice.For(advice.Reported(alarm.Repair, ""), a.System)
 		}
 	}
-	return advice.Step{Text: a.whereToLook()}
+	text := a.whereToLook()
+	switch {
+	case a.Remedy == "" || a.Word == Down: // a remedy needs a leader
+	case text == "":
+		text = a.Remedy
+	default:
+		text = a.Remedy + ". Also " + text
+	}
+	return advice.Step{Text: text}
 }
 
 // hasNoLeader reports whether a voter says that it has none, and nobody says otherwise.
@@ -204,7 +212,7 @@ func (a *Assessment) whereToLook() string {
 		return "find out what is wrong with " + prose.List(a.voters(failing...)) + " before any other member is restarted"
 	case a.Word == Degraded && len(a.strayCuts) > 0:
 		return "find out whether the member " + a.strayCuts[0].To + " runs, and what keeps its peers from it, before any other member is restarted"
-	case a.Impaired:
+	case a.Impaired && a.Remedy == "":
 		return "find out why the brokers of those partitions are fenced or out of sync; kafka-topics --describe names them"
 	case a.Word == Degraded && a.size() < a.Expected && a.Source != Logs:
 		return "find out which server has left the Raft configuration, and why, before any other member is restarted"

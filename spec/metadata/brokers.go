@@ -14,7 +14,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 	again := had && was.hasIncarnation && was.incarnation == r.Incarnation
 	truth := spec.Holds
 	switch {
-	case !m.inLoad && (r.BrokerEpoch < 0 || uint64(r.BrokerEpoch) > r.Offset):
+	case !m.inLoad && r.hasImpossibleEpoch():
 		truth = spec.Fails
 	case !had && !m.whole:
 		truth = spec.Unknown
@@ -27,8 +27,12 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 		truth = spec.Is(r.BrokerEpoch > was.epoch)
 	}
 	if v := m.verdict(ruleBrokerEpochs, truth); v != nil {
-		v.Message = fmt.Sprintf("broker %d is registered at offset %d with broker epoch %d", r.Broker, r.Offset, r.BrokerEpoch)
-		v.Allowed = fmt.Sprintf("a broker epoch of at most %d", r.Offset)
+		where, most := fmt.Sprintf(" at offset %d", r.Offset), fmt.Sprint(r.Offset)
+		if r.NoOffset {
+			where, most = "", "the offset of the record"
+		}
+		v.Message = fmt.Sprintf("broker %d is registered%s with broker epoch %d", r.Broker, where, r.BrokerEpoch)
+		v.Allowed = "a broker epoch of at most " + most
 		if had {
 			v.Ref, v.Earlier = was.ref, was.lastRecord()
 			least := was.epoch
@@ -41,7 +45,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 			default:
 				v.Message += fmt.Sprintf("; it had %d before", was.epoch)
 			}
-			v.Allowed = fmt.Sprintf("a broker epoch from %d to %d", least, r.Offset)
+			v.Allowed = fmt.Sprintf("a broker epoch from %d to %s", least, most)
 		}
 	}
 	id := r.Broker
@@ -53,11 +57,39 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 	m.hadZooKeeper = m.hadZooKeeper || r.FromZooKeeper
 	m.guard(ruleBrokerStates, kafka33, func() *objection { return startsFenced(id, was, b) })
 	m.guard(ruleFeatures, kafka33, func() *objection { return m.supportsFeatures(id, b) })
-	if was.isActive() && !again {
-		m.owe(duty{kind: restarted, broker: id, ref: ref})
+	if had {
+		b.left, b.leftBy = was.left, was.leftBy
+		b.watchDirectories(was, m.markOf(r, ref))
+	}
+	switch {
+	case !was.isActive():
+	case !again:
+		m.leaves(b, restarted, r, ref)
+	case b.fenced:
+		m.leaves(b, reregistered, r, ref)
 	}
 	m.brokers[id] = b
 	m.does(func() { putBack(m.brokers, id, was, had) })
+}
+
+// hasImpossibleEpoch reports whether a registration has an epoch that was no offset of the log when it was written.
+func (r *Record) hasImpossibleEpoch() bool {
+	return r.BrokerEpoch < 0 || !r.NoOffset && uint64(r.BrokerEpoch) > r.Offset
+}
+
+// leaves notes a record after which a broker must give up its partitions.
+func (m *Image) leaves(b *broker, how dutyKind, r *Record, ref spec.Ref) {
+	m.owe(duty{kind: how, broker: r.Broker, ref: ref})
+	if m.brokers[r.Broker].isActive() {
+		b.left, b.leftBy = m.markOf(r, ref), how
+	}
+}
+
+// watchDirectories compares the directories of a broker with those that it had before a record.
+func (b *broker) watchDirectories(was *broker, at mark) {
+	if b.lostDirectory = was.lostDirectory; !contains(b.directories, was.directories) {
+		b.lostDirectory = at
+	}
 }
 
 // lastRecord says what the record at ref did: registered the broker, or was about it.
@@ -106,16 +138,17 @@ func (m *Image) changeBroker(b broker, r *Record, ref spec.Ref) *broker {
 	switch {
 	case fences && !b.fenced:
 		b.fenced, b.stateRef = true, ref
-		m.owe(duty{kind: fenced, broker: r.Broker, ref: ref})
+		m.leaves(&b, fenced, r, ref)
 	case r.Type == UnfenceBroker, r.Fenced < 0:
 		b.fenced, b.stateRef = false, ref
 	}
 	if r.Stopping > 0 {
 		b.stopping, b.stateRef, m.busy = true, ref, true
-		m.owe(duty{kind: stopping, broker: r.Broker, ref: ref})
+		m.leaves(&b, stopping, r, ref)
 	}
 	if len(r.Directories.List) > 0 {
 		b.directories = slices.Clone(r.Directories.List)
+		b.watchDirectories(m.brokers[r.Broker], m.markOf(r, ref))
 	}
 	return &b
 }

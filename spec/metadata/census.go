@@ -9,6 +9,16 @@ type Census struct {
 	Fenced       Group // brokers
 	Offline      Group // partitions without a leader
 	BelowMinimum Group // partitions with a leader, whose ISR is below a min.insync.replicas that the log sets
+
+	outages *[]Outage // a pointer keeps Census comparable
+}
+
+// Outages says why partitions are offline. Those that no returning broker helps come first, and then the largest groups. c may be nil.
+func (c *Census) Outages() []Outage {
+	if c == nil || c.outages == nil {
+		return nil
+	}
+	return *c.outages
 }
 
 // Group is some brokers or partitions.
@@ -34,17 +44,22 @@ func (m *Image) Census() *Census {
 			c.Fenced.add(fmt.Sprint("broker ", id))
 		}
 	}
+	var offline strandings
 	for _, t := range m.topics {
 		c.Partitions += len(t.partitions)
 		least := m.minIsr(t.name)
 		for number, p := range t.partitions {
+			name := partitionName{t.name, number}
+			offline.add(m, name, p)
 			switch {
 			case p.leader == None:
-				c.Offline.add(fmt.Sprintf("%s-%d", t.name, number))
+				c.Offline.add(name.String())
 			case len(p.isr.List) < min(least, len(p.replicas.List)): // Kafka caps the minimum too
-				c.BelowMinimum.add(fmt.Sprintf("%s-%d", t.name, number))
+				c.BelowMinimum.add(name.String())
 			}
 		}
 	}
+	outages := m.outages(&offline)
+	c.outages = &outages
 	return c
 }

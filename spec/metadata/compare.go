@@ -116,7 +116,7 @@ func (m *Image) compareEntries(snapshot *Image, differs func(string, ...any)) {
 		for key, e := range entries {
 			switch other, has := snapshot.entries[of][key]; {
 			case !has && !isRetired(of, key):
-				differs("%s %s is not in it%s", nouns[of.Type], e.label, missingFromSnapshot[of.Type])
+				differs("%s %s is not in it", nouns[of.Type], e.label)
 			case has && !e.equals(other):
 				differs("%s %s is different in it", nouns[of.Type], e.label)
 			}
@@ -135,8 +135,6 @@ var nouns = map[Type]string{
 	Config: "the configuration", Quota: "the quota", ACL: "the ACL for", Credential: "the SCRAM credential of", Token: "a delegation token of",
 	FeatureLevel: "the level of", RegisterController: "the registration of controller",
 }
-
-var missingFromSnapshot = map[Type]string{RegisterController: lostControllers.note()}
 
 // retiredConfigs are the topic configurations that Kafka 4.0 has removed. Later releases leave them out of their images (KAFKA-19851).
 var retiredConfigs = []string{"message.format.version", "message.timestamp.difference.max.ms", "message.downconversion.enable"}

@@ -1,6 +1,7 @@
 package metadata_test
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -72,6 +73,9 @@ func TestConversations(t *testing.T) {
 				shown[d.Cmd][arg.Key] = true
 			}
 			c.judge(d, names)
+			if strings.Contains(path, "offline") {
+				return outages(c.image)
+			}
 			if strings.Contains(path, "guards") { // these are about decisions, and not about the image
 				return c.breaches
 			}
@@ -86,6 +90,14 @@ func TestConversations(t *testing.T) {
 			assert.True(t, rules[r.ID], "no conversation has %s %s %s", command, r.ID, r.Name)
 		}
 	}
+}
+
+// outages says why partitions are offline. Records have no time in a conversation.
+func outages(image *metadata.Image) (text string) {
+	for _, o := range image.Census().Outages() {
+		text += o.Text + "\n  " + o.Step + "\n"
+	}
+	return cmp.Or(text, "no partition is offline")
 }
 
 // truths is how many values a truth has.

@@ -26,6 +26,7 @@ const (
 	unregistered
 	restarted
 	stopping
+	reregistered // the same incarnation
 )
 
 // owe notes a duty, unless the record before has noted the same.
@@ -60,8 +61,9 @@ func (m *Image) EndBatch() []Verdict {
 	return m.verdicts
 }
 
-// Interrupt forgets the open duties. A controller that has lost its leadership may have written only a part of a decision.
-func (m *Image) Interrupt() { m.duties = nil }
+// Interrupt begins the records of another leader. The one before may have written only a part of a decision, so its duties are
+// forgotten, and its transaction must be aborted.
+func (m *Image) Interrupt() { m.duties, m.orphaned = nil, m.transaction != 0 }
 
 func (m *Image) settle(d duty) {
 	switch d.kind {
@@ -99,19 +101,20 @@ func (m *Image) hasTopicOfConfigs(name string) *objection {
 }
 
 var departures = map[dutyKind]struct {
-	text string
-	bug  bug
+	text, past string
+	bug        bug
 }{
-	fenced:       {"is fenced", fencedTogether},
+	fenced:       {text: "is fenced", past: "was fenced"},
 	unregistered: {text: "is unregistered"},
-	restarted:    {"registers after a restart", restartUnnoticed},
-	stopping:     {text: "begins a controlled shutdown"},
+	restarted:    {"registers after a restart", "restarted and was fenced", restartUnnoticed},
+	stopping:     {text: "begins a controlled shutdown", past: "shut down"},
+	reregistered: {"is registered again as fenced while it runs", "was registered again as fenced", fencedAgain},
 }
 
 // hasSteppedDown checks the result of ReplicationControlManager.generateLeaderAndIsrUpdates. It names the partition that has been
 // unchanged for longest.
 func (m *Image) hasSteppedDown(d duty) *objection {
-	if m.brokers[d.broker].isActive() { // it is back already
+	if isBack := m.brokers[d.broker].isActive(); isBack || m.indexed().kept[d.broker] == 0 {
 		return nil
 	}
 	var first *partition
@@ -123,9 +126,6 @@ func (m *Image) hasSteppedDown(d duty) *objection {
 				first, name = p, fmt.Sprintf("%s-%d", t.name, number)
 			}
 		}
-	}
-	if first == nil {
-		return nil
 	}
 	role, departure := "stays in the ISR of", departures[d.kind]
 	if first.leader == d.broker {

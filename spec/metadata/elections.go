@@ -70,13 +70,16 @@ const migratingDirectory, unassignedDirectory = 0, 1
 
 // canLead is ReplicationControlManager.LeaderAcceptor: the broker is active, and the directory of its replica is online.
 func (s *transition) canLead(id int32) bool {
-	b, at := s.brokers[id], slices.Index(s.was.replicas.List, id)
-	if !b.isActive() || at < 0 || !slices.Contains(s.now.replicas.List, id) {
-		return false
-	}
-	if at >= len(s.was.directories.List) { // before Kafka 3.7
+	staysReplica := slices.Contains(s.was.replicas.List, id) && slices.Contains(s.now.replicas.List, id)
+	return staysReplica && s.brokers[id].isActive() && s.brokers[id].hasDirectory(s.was, id)
+}
+
+// hasDirectory reports whether the log directory with a broker's replica of p is online. id must be among the replicas.
+func (b *broker) hasDirectory(p *partition, id int32) bool {
+	at := slices.Index(p.replicas.List, id)
+	if at >= len(p.directories.List) { // before Kafka 3.7
 		return true
 	}
-	directory := s.was.directories.List[at]
+	directory := p.directories.List[at]
 	return directory == migratingDirectory || directory == unassignedDirectory || slices.Contains(b.directories, directory)
 }

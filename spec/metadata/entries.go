@@ -15,6 +15,7 @@ type entry struct {
 	label   string // see [Record.label]
 	digest  uint32
 	setting int32 // see [Record.Setting]; the level of a feature
+	newest  int16 // the highest metadata.version that a controller supports; 0 if unknown
 	ref     spec.Ref
 }
 
@@ -67,6 +68,9 @@ func (m *Image) changeEntry(r *Record, ref spec.Ref) {
 		}
 	}
 	e := entry{label: was.label, digest: r.Digest, setting: r.Setting, ref: ref}
+	if release, isListed := featureIn(r.Features, metadataVersion); isListed {
+		e.newest = release.Max
+	}
 	if !had || r.Type == ACL {
 		e.label = r.label()
 	}

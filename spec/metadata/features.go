@@ -105,8 +105,8 @@ func (m *Image) supportsFeatures(id int32, b *broker) *objection {
 // supports objects to a level that a broker's registration rules out. Some releases misstate whether they support level 0.
 func (b *broker) supports(id int32, name string, level int16) *objection {
 	const allowed = "a level that every registered broker supports"
-	f, isListed := b.feature(name)
-	release, hasRelease := b.feature(metadataVersion)
+	f, isListed := featureIn(b.features, name)
+	release, hasRelease := featureIn(b.features, metadataVersion)
 	predatesFeatures := hasRelease && release.Max <= latest3 // all features but these two came with Kafka 4.0
 	switch {
 	case level == 0:
@@ -118,9 +118,9 @@ func (b *broker) supports(id int32, name string, level int16) *objection {
 	return nil
 }
 
-func (b *broker) feature(name string) (Feature, bool) {
-	if at := slices.IndexFunc(b.features, func(f Feature) bool { return f.Name == name }); at >= 0 {
-		return b.features[at], true
+func featureIn(all []Feature, name string) (Feature, bool) {
+	if at := slices.IndexFunc(all, func(f Feature) bool { return f.Name == name }); at >= 0 {
+		return all[at], true
 	}
 	return Feature{}, false
 }

@@ -33,34 +33,6 @@ func (o *objection) as(b bug) *objection {
 	return o
 }
 
-// A bug is a published bug of the controller, and the first release without it.
-type bug struct{ id, fixed string }
-
-var (
-	fencedAtCreation  = bug{"KAFKA-13083", "3.0.0"}
-	fencedTogether    = bug{"KAFKA-13173", "3.0.0"}
-	collidingNames    = bug{"KAFKA-13743", "3.3.0"}
-	aclRemovedTwice   = bug{"KAFKA-13892", "3.3.0"}
-	fencedJoins       = bug{"KAFKA-13916", "3.3.0"}
-	gapInPartitions   = bug{"KAFKA-14129", "3.3.0"}
-	configOfNoTopic   = bug{"KAFKA-14612", "3.5.0"}
-	noEpochBump       = bug{"KAFKA-15109", "3.6.0"}
-	lostControllers   = bug{"KAFKA-15860", "3.7.0"}
-	earlyReassignment = bug{"KAFKA-15665", "3.8.0"}
-	missingFeature    = bug{"KAFKA-17305", "3.9.0"}
-	restartUnnoticed  = bug{"KAFKA-18106", "4.0.0"}
-	kraftVersionInLog = bug{"KAFKA-18979", "4.1.0"}
-	fencedLastLeader  = bug{"KAFKA-19522", "4.1.0"}
-)
-
-// note returns the end of a message that matches the bug.
-func (b bug) note() string {
-	if b.id == "" {
-		return ""
-	}
-	return fmt.Sprintf("; that matches %s, which is fixed in Kafka %s", b.id, b.fixed)
-}
-
 // decides reports whether the image knows that the controller has applied a guard which holds from some level on.
 func (m *Image) decides(since int16) bool {
 	isKnownVersion := since <= m.version && m.version <= newestVersion
@@ -97,6 +69,6 @@ func (m *Image) guard(rule int, since int16, check func() *objection) {
 // decided records the result of a guard. o is nil if it holds.
 func (m *Image) decided(rule int, o *objection) {
 	if v := m.verdict(rule, spec.Is(o == nil)); v != nil {
-		v.Message, v.Allowed, v.Ref, v.Earlier = o.message+o.bug.note(), o.allowed, o.ref, o.earlier
+		v.Message, v.Allowed, v.Ref, v.Earlier = o.message+m.blame(o.bug), o.allowed, o.ref, o.earlier
 	}
 }

@@ -31,12 +31,14 @@ type Image struct {
 	busy   bool   // the current batch has changed a partition, or has begun a controlled shutdown
 
 	transaction spec.Ref // the record that began the open transaction; 0 if none is open
+	orphaned    bool     // a new leader has found it open, and has written no record since
 	bounded     bool     // we know whether a transaction is open
 	undo        []func() // reverts the open transaction when run backwards
 	partly      bool     // undo is incomplete, so an abort makes the image unknown
 
 	verdicts []Verdict
 	current  transition `state:"-"` // kept here so that no record allocates one
+	index    *index     `state:"-"` // nil until it is needed
 	inLoad   bool       // a snapshot is being loaded
 }
 
@@ -65,6 +67,7 @@ type partition struct {
 	ref            spec.Ref
 	saved          spec.Ref    // the transaction whose undo log already has it
 	unclean        []*Election // those with a holder that has not rejoined
+	offline        *offline    // nil if it has a leader, or has had none since a snapshot
 }
 
 type broker struct {
@@ -79,6 +82,10 @@ type broker struct {
 	directories      []int32  // those that are online
 	features         []Feature
 	digest           uint32
+
+	left          mark     // the record with which it has last ceased to be active
+	leftBy        dutyKind // what that record did
+	lostDirectory mark     // the last record that has taken one of its directories away
 }
 
 // New returns an empty image. whole means that no records came before.
@@ -117,6 +124,9 @@ func (m *Image) Apply(r *Record, ref spec.Ref) []Verdict {
 	}
 	m.verdict(ruleReadable, spec.Holds)
 	m.typeIsSupported(r)
+	if m.orphaned {
+		m.abortsOrphan(r)
+	}
 	switch r.Type {
 	case SnapshotHeader:
 		m.inLoad = true

@@ -31,10 +31,13 @@ func (m *Image) setPartition(r *Record, ref spec.Ref) {
 	var before spec.Ref
 	if had {
 		before = was.ref
+		m.index.remove(t, was)
+		m.guardPartition(replacementGuards, t, r, was, p)
 	} else {
 		m.guardPartition(creationGuards, t, r, unborn, p)
 		m.owe(duty{kind: numbered, topic: r.Topic, ref: ref})
 	}
+	m.index.add(t, p)
 	m.judge(t, r.Partition, p, before)
 	at := r.Partition
 	m.does(func() { putBack(t.partitions, at, was, had) })
@@ -66,7 +69,9 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 		return
 	}
 	m.save(p)
+	m.index.remove(t, p)
 	p.watchElections(r, t.name)
+	p.watchLeader(r, m.markOf(r, ref))
 	before, now := p.ref, &m.current.merged
 	now.merge(p, r)
 	m.guardPartition(changeGuards, t, r, p, now)
@@ -94,6 +99,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	}
 	p.partitionEpoch++
 	p.ref = ref
+	m.index.add(t, p)
 	m.judge(t, r.Partition, p, before)
 }
 
@@ -131,6 +137,7 @@ func (m *Image) partition(r *Record, t *topic) *partition {
 	if truth == spec.Unknown {
 		p = &partition{leader: Same}
 		t.partitions[r.Partition] = p
+		m.index.add(t, p)
 		at := r.Partition
 		m.does(func() { delete(t.partitions, at) })
 	}
@@ -156,23 +163,27 @@ func (m *Image) clearElr(r *Record, ref spec.Ref) {
 		}
 		return object("a record about a topic that was created and not removed", "the ELR of topic %s is cleared, which does not exist", r.Name)
 	})
-	for _, t := range m.topics {
-		if r.Name != "" && t.named && t.name != r.Name {
-			continue
-		}
-		sure := r.Name == "" || t.named
-		for _, p := range t.partitions {
-			if p.elr.Known && len(p.elr.List) == 0 && p.lastKnownElr.Known && len(p.lastKnownElr.List) == 0 {
-				continue
-			}
+	x := m.indexed()
+	names := []string{"", r.Name}
+	if r.Name == "" {
+		names = sortedKeys(x.withElr)
+	}
+	for _, name := range names {
+		sure := r.Name == "" || name != ""
+		for p := range x.withElr[name] {
 			had := len(p.elr.List) > 0 || len(p.lastKnownElr.List) > 0
 			m.save(p)
+			p.losesElr(m.markOf(r, ref), true)
 			p.elr, p.lastKnownElr, p.ref = Ids{Known: sure}, Ids{Known: sure}, ref
 			// The epoch rises only if the record really changed this partition. If that is uncertain, the epochs become
 			// unknown.
 			p.hasEpochs = p.hasEpochs && sure && had
 			p.partitionEpoch++
 		}
+		delete(x.withElr, name) // lists that are unknown now may stay so
+	}
+	if r.Name == "" {
+		x.withElr = nil // an emptied map takes as long to walk as it did when it was full
 	}
 }
 

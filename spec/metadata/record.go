@@ -80,8 +80,11 @@ type Ids struct {
 // Record holds the fields of a record that the rules need. It is reused, so the image keeps copies.
 type Record struct {
 	Type   Type
-	Offset uint64 // in the log; of a snapshot's record the snapshot's end offset
+	Offset uint64 // in the log; of a snapshot's record the snapshot's end offset. 0 also if NoOffset is set
 	Batch  uint64 // the first offset of its batch, where a segment was read
+	Time   int64  // when it was written, in ms since 1970; 0 if unknown
+
+	NoOffset bool // the input does not show its offset
 
 	Broker      int32 // RegisterBroker, UnregisterBroker, FenceBroker, UnfenceBroker, BrokerRegistrationChange
 	BrokerEpoch int64
@@ -91,7 +94,7 @@ type Record struct {
 	// does not say. Stopping says the same of a controlled shutdown.
 	Fenced, Stopping int8
 	FromZooKeeper    bool      // RegisterBroker: the broker still uses ZooKeeper
-	Features         []Feature // RegisterBroker
+	Features         []Feature // RegisterBroker, RegisterController
 
 	// Directories are the log directories of a broker, or of each replica of a partition. See [Directory].
 	Directories Ids

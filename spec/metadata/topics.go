@@ -33,6 +33,9 @@ func (m *Image) addTopic(r *Record, ref spec.Ref) {
 	if metric := inMetrics(name); strings.Contains(metric, "_") {
 		m.lookalikes = put(m.lookalikes, metric, name)
 	}
+	if byID { // its partitions go
+		m.index = nil
+	}
 	m.names[name] = id
 	m.topics[id] = &topic{name: name, named: true, created: true, ref: ref, partitions: make(map[int32]*partition)}
 	m.does(func() {
@@ -91,6 +94,9 @@ func (m *Image) removeTopic(r *Record, ref spec.Ref) {
 	}
 	id := r.Topic
 	delete(m.topics, id)
+	for _, p := range t.partitions {
+		m.index.remove(t, p)
+	}
 	hasName := t.named && m.names[t.name] == id // a newer topic may have taken the name
 	if hasName {
 		delete(m.names, t.name)

@@ -1,6 +1,7 @@
 package metadata
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -69,6 +70,18 @@ func (m *Image) bound(r *Record, ref spec.Ref) {
 	}
 }
 
+// abortsOrphan checks the first record of a leader that has found a transaction open (ActivationRecordsGenerator).
+func (m *Image) abortsOrphan(r *Record) {
+	m.orphaned = false
+	if r.Type == BeginTransaction { // [Image.bound] reports that
+		return
+	}
+	if v := m.verdict(ruleTransactions, spec.Is(r.Type == AbortTransaction)); v != nil {
+		v.Message = fmt.Sprintf("a transaction outlives its leader: the next one begins with %sRecord, and not with an abort", r.Type)
+		v.Allowed, v.Ref, v.Earlier = "an AbortTransactionRecord as the first record of the new leader", m.transaction, "begins a transaction"
+	}
+}
+
 // ends closes the open transaction. If its start was not seen, an abort may undo anything seen so far.
 func (m *Image) ends(aborted bool) {
 	switch {
@@ -79,6 +92,7 @@ func (m *Image) ends(aborted bool) {
 		for _, undo := range slices.Backward(m.undo) {
 			undo()
 		}
+		m.index = nil
 	}
 	clear(m.undo) // release the old values
 	m.transaction, m.bounded, m.undo, m.partly = 0, true, m.undo[:0], false

@@ -33,6 +33,8 @@ var creationGuards = []partitionGuard{
 	{ruleNewTopic, kafka33, (*transition).beginsAfresh},
 }
 
+var replacementGuards = []partitionGuard{{ruleNewTopic, kafka33, (*transition).replaces}}
+
 var changeGuards = []partitionGuard{
 	{ruleOnlyActiveJoin, kip841, (*transition).admitsOnlyActive},
 	{ruleElection, kafka33, (*transition).electsInOrder},
@@ -102,15 +104,10 @@ func (s *transition) inactive(id int32, role string) *objection {
 	if b != nil {
 		o.because(b.stateRef, fmt.Sprintf("leaves broker %d %s", id, b.state()))
 	}
-	switch {
-	case s.r.Type == Partition:
-		return o.as(fencedAtCreation)
-	case id != s.now.leader:
-		return o.as(fencedJoins)
-	case slices.Contains(s.was.lastKnownElr.List, id):
+	if id == s.now.leader && slices.Contains(s.was.lastKnownElr.List, id) {
 		return o.as(fencedLastLeader)
 	}
-	return o.as(fencedTogether)
+	return o
 }
 
 // hasValidLists is the guard of Replicas.validate and PartitionRegistration.checkDirectories.
@@ -195,6 +192,13 @@ func (s *transition) beginsAfresh() *objection {
 		return s.object("a new partition without a history", "is created in the middle of a reassignment or a recovery")
 	}
 	return s.addsOnlyRegistered()
+}
+
+// replaces objects to every record that creates a partition again. Only ReplicationControlManager.createTopic and createPartitions
+// write such a record, and it would set the leader and the ISR past all guards of a change.
+func (s *transition) replaces() *objection {
+	return s.object("a PartitionChangeRecord for a partition that exists", "is created again, with leader %d, ISR %v and replicas %v",
+		s.now.leader, s.now.isr.List, s.now.replicas.List)
 }
 
 // addsOnlyRegistered is the guard of ReplicationControlManager.validateManualPartitionAssignment.
