@@ -47,6 +47,7 @@ func TestKafka(t *testing.T) {
 	}
 	t.Run("record table", func(t *testing.T) { recordTable(t, obtain(t, newest)) })
 	t.Run("coordinator table", func(t *testing.T) { coordinatorTable(t, obtain(t, newest)) })
+	t.Run("unit tests", func(t *testing.T) { unitTests(t, obtain(t, newest)) })
 	// One cluster per core. With more, controllers miss their heartbeats and never stop electing.
 	cores := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for i, r := range releases {
@@ -75,6 +76,8 @@ func TestKafka(t *testing.T) {
 		run("consumer-group", func(t *testing.T) { consumerGroup(t, r, checker) })
 		run("hanging", func(t *testing.T) { hanging(t, r, checker) })
 		run("unclean", func(t *testing.T) { unclean(t, r, checker) })
+		run("offline", func(t *testing.T) { offline(t, r, checker) })
+		run("retained", func(t *testing.T) { retained(t, r, checker) })
 		run("alerts", func(t *testing.T) { alerts(t, r, checker) })
 		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview
 			preview := Options{Settings: map[string]string{"group.coordinator.rebalance.protocols": "classic,consumer"}}

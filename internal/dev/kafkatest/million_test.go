@@ -2,6 +2,7 @@ package kafkatest
 
 import (
 	"bufio"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -32,8 +33,43 @@ func million(t *testing.T, r Release, c *checker) {
 	theirs := exec.Command("java", "-cp", r.classpath(), r.dumpTool(), "--cluster-metadata-decoder", "--files", segment.Name())
 	must(t, theirs.Run())
 	cpu := func(cmd *exec.Cmd) time.Duration { return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() }
+	t.Logf("CPU time: tracecheck %v, kafka-dump-log %v, ratio %.2f", cpu(ours), cpu(theirs), cpu(ours).Seconds()/cpu(theirs).Seconds())
+	expectLittleMemory(t, ours)
+	serveMillion(t, r, c, segment.Name())
+}
+
+// serveMillion has a real controller take that log for its own and write a snapshot of it, and checks it by its address.
+func serveMillion(t *testing.T, r Release, c *checker, segment string) {
+	cluster := &Cluster{Options: Options{RaftLevel: "INFO", Static: true}, ID: newID(), Folder: t.TempDir(), release: r}
+	var err error
+	cluster.commands, err = NewCommands(r, cluster.Folder)
+	must(t, err)
+	n := cluster.newNode(100)
+	n.Controller, n.options = true, []string{"-Xmx1g"}
+	cluster.Controllers, cluster.Broker = []*Node{n}, n
+	defer cluster.Close()
+	cluster.configure(n)
+	n.settings["broker.session.timeout.ms"] = "3600000" // the brokers of the log do not run
+	must(t, errors.Join(cluster.Format(n, false), os.MkdirAll(n.Metadata(), 0o755)))
+	must(t, os.Rename(segment, filepath.Join(n.Metadata(), filepath.Base(segment))))
+	must(t, os.WriteFile(n.Metadata()+"/quorum-state", []byte(`{"clusterId":"","leaderId":-1,"leaderEpoch":1,"votedId":-1,"appliedOffset":0,"currentVoters":[],"data_version":0}`), 0o644))
+	must(t, up(n)())
+	must(t, Await("a snapshot", func() bool {
+		files, _ := filepath.Glob(n.Metadata() + "/*-0000000002.checkpoint")
+		return files != nil
+	}))
+	for _, options := range []string{"", "?follow=1s"} {
+		ours := exec.Command(c.binary, "check", "kraft://"+n.address()+options)
+		if out, err := ours.CombinedOutput(); err != nil || !says(string(out), `the replay of \d,\d{3},\d{3} metadata records`) {
+			t.Errorf("%v\n%s", err, out)
+		}
+		expectLittleMemory(t, ours)
+	}
+}
+
+func expectLittleMemory(t *testing.T, ours *exec.Cmd) {
 	megabytes := ours.ProcessState.SysUsage().(*syscall.Rusage).Maxrss >> 10
-	t.Logf("CPU time: tracecheck %v, kafka-dump-log %v, ratio %.2f; memory of tracecheck: %d MB", cpu(ours), cpu(theirs), cpu(ours).Seconds()/cpu(theirs).Seconds(), megabytes)
+	t.Logf("%s: %d MB", ours.Args[2], megabytes)
 	if runtime.GOOS == "linux" && megabytes >= 256 { // others count in bytes
 		t.Error("that is too much memory")
 	}
