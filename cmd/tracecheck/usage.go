@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -29,7 +30,7 @@ var checkPurposes = []purpose{
 // commonFlags are those of check that most people need.
 var commonFlags = []string{"mapping", "whole-run", "voters", "complete", "follow", "events", "fail-on", "output", "open", "verbose"}
 
-// showCommonFlags makes the help of check list only those.
+// showCommonFlags makes the help of check describe only those, and name the others.
 func showCommonFlags(check *cobra.Command) {
 	check.SetUsageFunc(func(c *cobra.Command) error {
 		common := pflag.FlagSet{}
@@ -37,7 +38,20 @@ func showCommonFlags(check *cobra.Command) {
 			common.AddFlag(c.Flags().Lookup(name))
 		}
 		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nCommon flags:\n%s\n", c.UseLine(), c.Example, common.FlagUsages())
-		c.Println("For all inputs, flags and exit statuses, run: tracecheck help check")
+		var others []string
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if common.Lookup(f.Name) != nil {
+				return
+			}
+			if f.Shorthand != "" {
+				others = append(others, "-"+f.Shorthand+",")
+			}
+			others = append(others, "--"+f.Name)
+		})
+		c.Println("tracecheck help check describes all inputs, the exit statuses, and these other flags:")
+		for line := range strings.Lines(text.WrapSoft(strings.Join(others, " "), columns-2)) {
+			c.Println(" ", strings.TrimSpace(line))
+		}
 		return nil
 	})
 }

@@ -25,11 +25,12 @@ func TestFlagsByPurpose(t *testing.T) {
 	})
 }
 
-// TestShortHelp: check --help has only the common flags, and says where the others are.
+// TestShortHelp: check --help describes only the common flags, and says where the others are.
 func TestShortHelp(t *testing.T) {
 	out, _, _ := tracecheck(t, "check", "--help")
 	require.Contains(t, out, "--mapping")
-	require.NotContains(t, out, "--max-files")
+	require.Contains(t, out, " --max-files ")
+	require.NotContains(t, out, "reject an archive")
 	require.Contains(t, out, "tracecheck help check")
 	for _, c := range newRoot(newInterrupt(), io.Discard).Commands() {
 		require.NotEmpty(t, c.GroupID, c.Name())

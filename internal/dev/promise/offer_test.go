@@ -114,6 +114,9 @@ func (s *survey) command(path ...string) {
 	name := strings.Join(path, " ")
 	s.offer("command tracecheck", name)
 	help, _ := s.run("", append(path, "--help")...)
+	if name == "check" { // its --help describes only the common flags
+		help, _ = s.run("", "help", "check")
+	}
 	_, flags, _ := strings.Cut(help, "\nUsage:\n") // check lists its flags under several headings
 	for _, flag := range flagLine.FindAllStringSubmatch(flags, -1) {
 		s.offer("flag", name, flag[2], flag[3])
@@ -121,10 +124,13 @@ func (s *survey) command(path ...string) {
 			s.offer("flag", name, flag[1], "is", flag[2])
 		}
 	}
-	_, commands, _ := strings.Cut(help, "\nAvailable Commands:\n")
-	commands, _, _ = strings.Cut(commands, "\n\n")
-	for _, command := range commandLine.FindAllStringSubmatch(commands, -1) {
-		s.command(append(slices.Clone(path), command[1])...)
+	for _, section := range strings.Split(flags, "\n\n")[1:] { // the commands stand under several headings too
+		if strings.HasPrefix(section, "Examples:") || strings.HasPrefix(section, "Aliases:") {
+			continue
+		}
+		for _, command := range commandLine.FindAllStringSubmatch(section, -1) {
+			s.command(append(slices.Clone(path), command[1])...)
+		}
 	}
 }
 
