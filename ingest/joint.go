@@ -32,6 +32,9 @@ func jointOf(lines [][]byte, fields wrap.Fields) *Joint {
 	return nil
 }
 
+// EndsWithProcess is [Part.EndsWithProcess] for each of the joined logs.
+func (j *Joint) EndsWithProcess() bool { return j.form.EndsWithProcess() }
+
 // Prefixed reports whether a line may be one of joined logs.
 func Prefixed(line []byte) bool { return JointOf([][]byte{line, line}) != nil }
 

@@ -63,6 +63,8 @@ func TestHealth(t *testing.T) {
 		{"list-peers.txt", 4, `not whether the followers run.*n1 leads.*n3 follower`, "may fail"},
 		{"list-peers.json", 4, `not whether the followers run.*n1 leads.*n3 follower`, "may fail"},
 		{"streams-end.log.gz --fail-on down", 4, `another one shows it back`, "is down"},
+		{"streams-end-together.log.gz --fail-on down", 4, `have ended with their processes`, "is down"},
+		{"unseen-winner.log.gz --fail-on down", 4, `but n\d may lead`, "is down"},
 		{"exited.log.gz --fail-on down", 1, `^conforms: down: .*consul-2 exited \(status 137\)`, "may fail"},
 		{"exited-journal.log.gz --fail-on down", 1, `exited \(status 9/KILL\)`, "may fail|FAILURE"},
 		{"resent.log.gz", 0, `The cluster works.*nomad-2, the leader, was told to stop`, "nomad-1 went down"},

@@ -23,6 +23,7 @@ func (d *Driver) beginStory(o Options) {
 		d.clock.merged = c
 		w.Merged = true
 		w.Log, w.ClockError, w.ClockSince, w.Skewed = c.Server, c.ClockError, c.ClockSince, c.Skewed
+		w.EndsWithProcess = c.EndsWithProcess
 	} else {
 		w.File = filepath.Base(t.Name)
 		w.Backwards = t.backwards

@@ -28,6 +28,8 @@ type feed struct {
 	more    chan struct{}         // lets the goroutine go on after a delivery
 	skims   atomic.Pointer[skims] // the loop stores it
 
+	endsWithProcess atomic.Bool // see [ingest.Part.EndsWithProcess]; the goroutine stores it before it delivers a line
+
 	// These belong to the loop.
 	logs        map[string]*liveLog // by their prefix; that of an ordinary log is empty
 	order       []*liveLog          // the same, in the order of their first lines
@@ -167,6 +169,7 @@ func (r *feedReader) lines(src *ingest.Source) {
 	defer r.skimmer.flush()
 	if joint := r.joint(src); joint != nil {
 		r.skimmer.dealer = joint.Dealer()
+		r.endsWithProcess.Store(joint.EndsWithProcess())
 	}
 	dealer, isExport, first := r.skimmer.dealer, r.split && src.Joined(), ""
 	for next() {

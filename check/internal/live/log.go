@@ -161,6 +161,9 @@ func (g *liveLog) startSurvey(adapter *decode.Choice) {
 	}
 	g.survey, g.seen = roster.Follow(g.feed.Name, g.prefix, adapter, g.head, all), 0
 	g.survey.Pauses = g.feed.pauses
+	if part := g.survey.Part; part != nil {
+		part.EndsWithProcess = g.feed.endsWithProcess.Load()
+	}
 	if g.prefix == "" && g.feed.tail != nil && len(g.feed.older) == 0 {
 		g.survey.ReadableAt(g.feed.Path)
 	}

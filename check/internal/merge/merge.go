@@ -129,6 +129,16 @@ func (c *Merge) Time() int64 { return c.last.taken.line.Time }
 // Server returns the server whose log has the current line.
 func (c *Merge) Server() string { return c.last.server.Name }
 
+// EndsWithProcess reports whether the newest log of a server would not show its next process; see [ingest.Part.EndsWithProcess].
+func (c *Merge) EndsWithProcess(server string) bool {
+	m := c.byServer[server]
+	if m == nil || len(m.server.Logs) == 0 {
+		return false
+	}
+	newest := m.server.Logs[len(m.server.Logs)-1]
+	return newest.Part != nil && newest.Part.EndsWithProcess
+}
+
 // Wrote reports whether the current line is from the log of a server.
 func (c *Merge) Wrote(server string) bool { return c.byServer[server] == c.last }
 

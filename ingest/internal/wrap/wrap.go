@@ -6,6 +6,7 @@ package wrap
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
 	"github.com/tracecheck/tracecheck/ingest/internal/lines"
@@ -137,6 +138,10 @@ func (f Form) Prefixed() bool {
 	}
 	return false
 }
+
+// EndsWithProcess reports whether the tool that has joined the logs gives those of one process each. kubectl logs does: it stays with
+// the container that ran when it was called.
+func (f Form) EndsWithProcess() bool { return slices.Contains(f.kinds, &kubectl) }
 
 // Places reports whether lines say where they come from, judging by the first ones.
 func (f Form) Places(head [][]byte) bool {

@@ -36,6 +36,8 @@ type analysis struct {
 	clockError   func(log string) (int64, bool) // see [record.Watch.ClockError]
 	clockSince   func(log string) int64         // see [record.Watch.ClockSince]
 
+	endsWithProcess func(log string) bool // see [record.Watch.EndsWithProcess]
+
 	onlyNamed  []*server                    // the servers of the only group of which the journal has nothing
 	untested   bool                         // see [record.Watch.Untested]
 	group      *spec.Group                  // nil unless the lines have exactly one
@@ -149,7 +151,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 	q := &analysis{
 		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
-		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
+		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince, endsWithProcess: w.EndsWithProcess,
 		isObserver: w.IsObserver, untested: w.Untested, complaints: w.Complaints(), nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
 	}
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil

@@ -15,6 +15,7 @@ import (
 //	n2  12:00:09  peer n1 became active
 //
 // From then on only the other logs say how that server stands. And where one log has ended so, an old stop in another may be over too.
+// The prefix of kubectl says as much before any line does: without it, a rolling restart looks like a shutdown of all servers.
 
 // returns finds the line of another log that shows a server back after its own log has ended.
 func (q *analysis) returns(s *server) {
@@ -99,7 +100,18 @@ func (q *analysis) logsEndWithProcesses() bool {
 // mayBeBackUnseen reports whether a server's log has ended with its process, and no log would show its return.
 func (q *analysis) mayBeBackUnseen(s *server) bool {
 	hasEnded := s.back != nil || s.goneSince() != forever
-	return hasEnded && q.logsEndWithProcesses() && !slices.ContainsFunc(q.servers, q.watchesPeers)
+	return hasEnded && (q.logsEndWithProcesses() || q.mayOutliveStream(s)) && !slices.ContainsFunc(q.servers, q.watchesPeers)
+}
+
+// mayOutliveStream reports whether a server's log is known to end with its process, and the other logs go on for long enough for the
+// next one to start. A server that runs and still misses it shows that none has.
+func (q *analysis) mayOutliveStream(s *server) bool {
+	if q.endsWithProcess == nil || !q.endsWithProcess(s.log.Name) {
+		return false
+	}
+	isByWitness := func(e *event) bool { return e.by.isLogged() && e.by.goneSince() == forever }
+	isStillMissed := q.end.since(s.lost.where(isByWitness).until()) <= limit.Backoff
+	return q.end.since(timeOf(s.log.Last)) >= limit.MinRest && !isStillMissed
 }
 
 // watchesPeers reports whether a server runs at the end, and its log would show whom it reaches. In most systems only a leader or

@@ -43,6 +43,7 @@ type Lane struct {
 	started    spec.Ref // its last start
 	heard      note     // its last note, which may explain why it steps down
 	campaigned spec.Ref // the last line in which it became candidate or leader
+	proposes   bool     // it has said that it campaigns, in a line that shows no role, and has taken none since
 	won        Place    // the line in which it was elected, until a later line shows the term
 	voters     spec.Set // of a KRaft quorum, by the last record that its running process has read
 }

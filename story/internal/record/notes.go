@@ -63,7 +63,7 @@ func (w *Watch) note(l *Lane, n *spec.Note) {
 		}
 		candidate := n.Peer
 		if candidate == spec.Nil {
-			candidate = l.ID
+			candidate, l.proposes = l.ID, true
 		}
 		w.campaign(candidate, n.Term)
 		return

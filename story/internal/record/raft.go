@@ -28,6 +28,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
 		l.won = Place{}
 	}
+	w.endProposal(l, a.Kind)
 	switch a.Kind {
 	case spec.Restart:
 		start := w.starts(l, shownTerm(a), a.After.LastIndex)
@@ -71,6 +72,20 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	}
 	if l.differs(&a.After) {
 		w.shows(l, &a.After)
+	}
+}
+
+// endProposal ends a campaign that only a note has shown, such as a pre-vote of hashicorp/raft. Its server campaigns again and again
+// while it is alone, so if it follows instead, it has heard from a leader or a better candidate.
+func (w *Watch) endProposal(l *Lane, step spec.Kind) {
+	switch step {
+	case spec.BecomeFollower:
+		if l.proposes && l.role != spec.Candidate { // [Watch.recordTurn] sees to a candidate
+			w.recordContact(l)
+		}
+		l.proposes = false
+	case spec.BecomeLeader, spec.Restart, spec.Stop:
+		l.proposes = false
 	}
 }
 

@@ -7,7 +7,7 @@ func (w *Watch) Resume(saved *Watch) {
 	for _, part := range append([]*Watch{saved}, saved.others...) {
 		if part != nil {
 			part.Clock, part.Log, part.ClockError, part.ClockSince = w.Clock, w.Log, w.ClockError, w.ClockSince
-			part.Basis, part.Untested, part.Skewed = w.Basis, w.Untested, w.Skewed
+			part.Basis, part.Untested, part.Skewed, part.EndsWithProcess = w.Basis, w.Untested, w.Skewed, w.EndsWithProcess
 		}
 	}
 	*w = *saved

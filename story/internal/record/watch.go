@@ -68,6 +68,8 @@ type Watch struct {
 	ClockSince func(log string) int64 `state:"-"`
 	// Skewed reports whether the clocks of the logs are known to disagree by now. It may be nil.
 	Skewed func() bool `state:"-"`
+	// EndsWithProcess reports whether a log is delivered by a tool that does not go on to the server's next process. It may be nil.
+	EndsWithProcess func(log string) bool `state:"-"`
 	// Groups know the names of the servers. It may be nil.
 	Groups *spec.Groups
 
