@@ -30,7 +30,7 @@ func Adapter(m Mapping) *adapters.Adapter {
 		Name:  Name,
 		Title: "the events or states of any Raft, as plain JSON",
 		Doc: `Write one JSON object for each event, in your own words: {"node":"n1","event":"become_leader","term":2}.
-The summary says how the keys were read. Add --whole-run if every step has a line. See tracecheck help json.`,
+With -v, the summary says how the keys were read. Add --whole-run if every step has a line. See tracecheck help json.`,
 		Shows:  partialFacts,
 		OwnLog: true,
 		Sniff:  sniff,
