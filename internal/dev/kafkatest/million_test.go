@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -50,14 +51,21 @@ func serveMillion(t *testing.T, r Release, c *checker, segment string) {
 	defer cluster.Close()
 	cluster.configure(n)
 	n.settings["broker.session.timeout.ms"] = "3600000" // the brokers of the log do not run
+	n.settings["metadata.log.max.snapshot.interval.ms"] = "60000"
 	must(t, errors.Join(cluster.Format(n, false), os.MkdirAll(n.Metadata(), 0o755)))
 	must(t, os.Rename(segment, filepath.Join(n.Metadata(), filepath.Base(segment))))
 	must(t, os.WriteFile(n.Metadata()+"/quorum-state", []byte(`{"clusterId":"","leaderId":-1,"leaderEpoch":1,"votedId":-1,"appliedOffset":0,"currentVoters":[],"data_version":0}`), 0o644))
-	must(t, up(n)())
-	must(t, Await("a snapshot", func() bool {
+	must(t, n.Start())
+	isReady := func() bool {
 		files, _ := filepath.Glob(n.Metadata() + "/*-0000000002.checkpoint")
-		return files != nil
-	}))
+		return files != nil && strings.Contains(n.Log(), "Kafka Server started")
+	}
+	for range 5 { // on a busy machine the replay takes minutes
+		if err = Await("the controller's snapshot", isReady); err == nil {
+			break
+		}
+	}
+	must(t, err)
 	for _, options := range []string{"", "?follow=1s"} {
 		ours := exec.Command(c.binary, "check", "kraft://"+n.address()+options)
 		if out, err := ours.CombinedOutput(); err != nil || !says(string(out), `the replay of \d,\d{3},\d{3} metadata records`) {
