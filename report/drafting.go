@@ -65,7 +65,9 @@ func (w *writer) rowsAsNextStep(r *Report) {
 	w.printf("          %s\n          tracecheck check -m rows.yaml %s\n", r.draftCommand(), r.asArguments())
 }
 
-func (r *Report) draftCommand() string { return "tracecheck mapping new " + r.asArguments() + " > rows.yaml" }
+func (r *Report) draftCommand() string {
+	return "tracecheck mapping new " + r.asArguments() + " > rows.yaml"
+}
 
 // asArguments returns the logs of the report as words of a shell.
 func (r *Report) asArguments() string {
