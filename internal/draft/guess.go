@@ -106,7 +106,9 @@ func (k *kind) guessStep(entry string) {
 	}
 }
 
-func isPosition(hole string) bool { return hole == "entries" || strings.HasSuffix(strings.ToLower(hole), "index") }
+func isPosition(hole string) bool {
+	return hole == "entries" || strings.HasSuffix(strings.ToLower(hole), "index")
+}
 
 // showsSeveralRoles reports whether a sentence has a role that varies, so that its first line does not show its step.
 func (k *kind) showsSeveralRoles() bool {
