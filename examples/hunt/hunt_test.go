@@ -59,7 +59,7 @@ func expectPublishedFault(t *testing.T, r report) {
 		"A10", // issue 697
 		"C16", // the deposed leader's request
 	}
-	if len(r.Traces) != 1 || len(r.Traces[0].Findings) == 0 || !slices.Contains(published, r.Traces[0].Findings[0].Rule.ID) {
+	if !slices.ContainsFunc(published, r.breaks) {
 		t.Fatal(r.text)
 	}
 }
@@ -77,8 +77,16 @@ func (r report) isDeadlockOfEtcd() bool {
 	return r.Verdict == "inconclusive" && strings.Contains(r.text, "is no voter in its own configuration, and does not campaign")
 }
 
-func hunt(t *testing.T, bin string, args ...string) (r report) {
-	cmd := exec.Command(bin+"tracecheck", append([]string{"hunt", "--durable", "-o", "json", "--keep", t.ArtifactDir()}, args...)...)
+// breaks reports whether the first finding is of some rule.
+func (r report) breaks(rule string) bool {
+	return len(r.Traces) == 1 && len(r.Traces[0].Findings) > 0 && r.Traces[0].Findings[0].Rule.ID == rule
+}
+
+func hunt(t *testing.T, bin string, args ...string) report {
+	return reportOf(t, exec.Command(bin+"tracecheck", append([]string{"hunt", "--durable", "-o", "json", "--keep", t.ArtifactDir()}, args...)...))
+}
+
+func reportOf(t *testing.T, cmd *exec.Cmd) (r report) {
 	var said strings.Builder
 	cmd.Stderr = &said
 	out, err := cmd.Output()

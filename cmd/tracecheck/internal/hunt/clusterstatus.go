@@ -39,8 +39,8 @@ type replica struct {
 func (r *run) noteSent(m *message) {
 	s := m.sender.server
 	s.heardAt = r.now()
-	if m.term > 0 && !m.is(preAsk, preVote) {
-		s.term = m.term
+	if !m.is(preAsk, preVote) {
+		s.term = max(s.term, m.term)
 	}
 	if m.agrees {
 		m.sender.leads = m.is(replicate, snapshot)
