@@ -30,7 +30,7 @@ func (t *trial) noteGaps(s *Summary) {
 		}
 		s.unread = s.unread || g.Blind
 		if g.Seldom {
-			s.note("keys", fmt.Sprintf("some replies do not show whether they agree, or to what, so %s was not checked", g.Cost))
+			s.note("keys", vagueReplies(g.Cost))
 			continue
 		}
 		missing = append(missing, g.Key)
@@ -57,6 +57,11 @@ func (t *trial) noteGaps(s *Summary) {
 	s.note("keys", text)
 }
 
+// vagueReplies is the note about a gap whose key was found, but did not settle every reply.
+func vagueReplies(cost string) string {
+	return "some replies do not show whether they agree, or to what, so " + cost + " was not checked"
+}
+
 // coverCalls says what was checked in a trace of calls, where that is not what the rules alone suggest.
 func (s *Summary) coverCalls() {
 	lacks := func(topic string) bool {
@@ -79,6 +84,9 @@ func (s *Summary) coverCalls() {
 			if other.Topic == g.Topic && !slices.Contains(keys, other.Key) {
 				keys = append(keys, other.Key)
 			}
+		}
+		if slices.ContainsFunc(s.Notes, func(n Note) bool { return n.Text == vagueReplies(g.Cost) }) {
+			keys = []string{"replies that show what they agree to"}
 		}
 		if slices.IndexFunc(s.Gaps, func(other Gap) bool { return other.Topic == g.Topic }) == i {
 			s.Cover(Aspect{Topic: g.Topic, Text: g.Cost, Needs: strings.Join(keys, " and ")})

@@ -274,6 +274,9 @@ func (w *Checker) reportLostEntry(votes string, term uint64, at *sourceLine, off
 	if offered.term < held.entry.term {
 		f.Help += ", or forget the term of its snapshot"
 	}
+	if offered.term < held.entry.term && offered.index > held.entry.index {
+		f.Help = "its log goes on beyond that entry, in an older term. It may keep conflicting entries after a snapshot, or forget the term of its snapshot"
+	}
 	if offered.term == 0 && offered.index > w.counting.empty() {
 		f.Message = sprintf("%s; its lastLogTerm is 0, although it had %s", asked, held.entry)
 		f.Help = "it may take the term of its last entry from a log that a snapshot has emptied"
