@@ -76,11 +76,14 @@ func lateToReelected(s *stage) {
 	if !s.goesOn() {
 		return
 	}
+	// The others elect nobody until the leader has shown its commit, so that the first finding is the cause and not the loss.
 	side := s.oneShort(s.first)
-	s.set(cutOffText(side), apart(side...))
+	s.set(cutOffText(side)+", and hold back vote requests", apart(side...), without(ask, preAsk))
 	s.propose(s.first, writes)
 	s.wait(0.3)
 	s.deliverLate(s.first)
+	s.wait(0.3)
+	s.set(cutOffText(side), apart(side...))
 	s.use(s.successor(term).from, read)
 }
 
