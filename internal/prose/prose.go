@@ -4,6 +4,7 @@ package prose
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // Integer is any count or index.
@@ -49,4 +50,9 @@ func Choose[N Integer](n N, one, many string) string {
 		return one
 	}
 	return many
+}
+
+// Moment writes a number of milliseconds since 1970 as a date: "2026-01-05 10:00:00 UTC".
+func Moment(milliseconds int64) string {
+	return time.UnixMilli(milliseconds).UTC().Format(time.DateTime) + " UTC"
 }

@@ -3,7 +3,6 @@ package metadata
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
@@ -55,7 +54,7 @@ func (at mark) sinceWhen() string {
 	case at.time == 0:
 		return fmt.Sprintf(" since offset %d", at.offset)
 	}
-	return fmt.Sprintf(" since %s UTC (offset %d)", time.UnixMilli(at.time).UTC().Format(time.DateTime), at.offset)
+	return fmt.Sprintf(" since %s (offset %d)", prose.Moment(at.time), at.offset)
 }
 
 // where begins with a space, or is empty.

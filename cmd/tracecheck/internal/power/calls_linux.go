@@ -54,6 +54,8 @@ func (d *Disk) decide(n *notification) answer {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
+	case n.number == unix.SYS_PTRACE && isOurs(n.thread): // the thread that traces the process has the filter too
+		return proceed
 	case d.report.CutBefore != "":
 		return hang
 	case n.arch != architecture:
@@ -67,6 +69,8 @@ func (d *Disk) decide(n *notification) answer {
 	}
 	return c.handle(d, n)
 }
+
+func isOurs(thread uint32) bool { return unix.Tgkill(unix.Getpid(), int(thread), 0) == nil }
 
 func unfollowed(why string) func(*Disk, *notification) answer {
 	return func(d *Disk, _ *notification) answer {
