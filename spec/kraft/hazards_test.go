@@ -136,12 +136,16 @@ func TestCausesOnDisks(t *testing.T) {
 		list := `[{"voterId":` + strings.ReplaceAll(voters, " ", `},{"voterId":`) + `}]`
 		return batch(node, offset, 10+leader, true) + fmt.Sprintf(` LeaderChange: {"leaderId":%d,"voters":%s,"grantingVoters":%[2]s}`, leader, list)
 	}
-	causes := []string{"--standalone", "begin with the same voters", "fault of Kafka 4"}
+	founds := func(node int, voters string) string { // a dynamic quorum has two more records in its first batch
+		return strings.Replace(elects(node, 0, node, voters), "lastOffset: 0 count: 1", "lastOffset: 2 count: 3", 1)
+	}
+	causes := []string{"--standalone", "forgot its vote", "fault of Kafka 4", "controller.quorum.voters was changed"}
 	for name, c := range map[string]struct {
 		lines []string
 		cause string
 	}{
-		"one has founded its own quorum":  {[]string{begins(1), elects(1, 0, 1, "1"), begins(2), elects(2, 0, 2, "1 2 3")}, causes[0]},
+		"one has founded its own quorum":  {[]string{begins(1), founds(1, "1"), begins(2), founds(2, "1 2 3")}, causes[0]},
+		"static voters were edited":       {[]string{begins(1), elects(1, 0, 1, "1"), begins(2), elects(2, 0, 2, "1 2 3")}, causes[3]},
 		"both began with the same voters": {[]string{begins(1), elects(1, 0, 1, "1 2 3"), begins(2), elects(2, 0, 2, "1 2 3")}, causes[1]},
 		"a second leader continues the epoch": {
 			[]string{begins(1), elects(1, 0, 2, "1 2"), elects(1, 1, 1, "1"), begins(2), elects(2, 0, 2, "1 2"), batch(2, 1, 99, false)}, causes[2],
