@@ -14,7 +14,10 @@ import (
 // interrupted call afterwards. Calls that the filter does not watch keep their usual behaviour.
 
 // callsOfTracers show that a process wants to trace another. It cannot while we do, since a thread has at most one tracer.
-var callsOfTracers = []call{{number: unix.SYS_PTRACE, handle: (*Disk).noteTracer}}
+var callsOfTracers = []call{{number: unix.SYS_PTRACE, handle: (*Disk).noteTracer, flags: beginsToTrace}}
+
+// beginsToTrace has a bit of PTRACE_ATTACH and one of PTRACE_SEIZE. PTRACE_CONT, which we need for each signal, has neither.
+const beginsToTrace = 0x10 | 0x4000
 
 func (d *Disk) noteTracer(*notification) answer {
 	d.report.Traces = true
