@@ -154,7 +154,7 @@ func (q *analysis) unreached(s *server) {
 			found.Running = true
 			i.cite(running.Place, StillRuns)
 		}
-		found.Restarted = s.ends(ep, i)
+		found.Restarted = s.ends(ep, i, q.end)
 		if bestError != nil {
 			found.Error = bestError.Note.Text
 			i.add(bestError.clue())
@@ -238,7 +238,7 @@ func (w *server) trusted(ep *episode) bool {
 }
 
 // ends gives an unreachable server's incident its end, if a line shows it, and reports whether that is a start.
-func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
+func (s *server) ends(ep *episode, i *Incident, end instant) (restarted bool) {
 	i.settled = ep.until.plus(limit.Settling)
 	back := s.contact(ep.from().plus(limit.ClockSlack))
 	k := slices.IndexFunc(s.own, func(e *event) bool { return e.starts() && e.at() > ep.from() })
@@ -250,6 +250,11 @@ func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
 	onlyReplaced := ep.latest().Kind == record.BecameLeader
 	if back != nil && back.isRequestOf(s) { // the link may work in that direction only
 		back = s.answer(back.at())
+	}
+	// A link that loses packets lets a heartbeat through now and then. Only the silence of the complaints shows that it has healed.
+	isStillMissed := end.since(ep.until) < limit.Overlooked
+	if back != nil && back.Kind == record.HeardOthers && isStillMissed {
+		return false
 	}
 	if back != nil && (onlyReplaced || s.reachedLate(ep) || back.at().since(ep.until) <= limit.Quiet) {
 		i.close(back.Place)
