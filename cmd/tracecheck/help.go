@@ -32,7 +32,9 @@ func newHelp() *cobra.Command {
 			case isCommand:
 				command.InitDefaultHelpFlag()
 				err = command.Help()
-				page = strings.TrimSuffix("\n"+page, "\n") + "\n"
+				if page != "" {
+					c.Println()
+				}
 			case page == "": // a release has exited with 0 here
 				c.PrintErrf("Unknown help topic %q%s. tracecheck help manual lists the topics.\n", topic, suggest(topic, helpTopics(c.Root())))
 			}

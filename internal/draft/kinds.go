@@ -14,6 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/names"
 )
 
@@ -144,7 +145,7 @@ func (d *Draft) collect(object gjson.Result, prefix string, depth int) {
 		case v.IsObject() && depth < deepest && key != names.Command && v.Raw != "{}":
 			d.collect(v, path+".", depth+1)
 		case key == names.Server && len(d.servers) < mostKinds && !d.servers[v.String()]:
-			d.servers = with(d.servers, strings.Clone(v.String()), true)
+			d.servers = lists.With(d.servers, strings.Clone(v.String()), true)
 			fallthrough
 		default:
 			isName := strings.EqualFold(name.Str, "name") && depth > 1 // of a thread, a file or a server
@@ -166,7 +167,7 @@ func (d *Draft) keyOf(name string) names.Key {
 	key, known := d.keys[name]
 	if !known {
 		if key = names.KeyOf(name); len(d.keys) < mostKinds {
-			d.keys = with(d.keys, strings.Clone(name), key)
+			d.keys = lists.With(d.keys, strings.Clone(name), key)
 		}
 	}
 	return key
@@ -174,14 +175,6 @@ func (d *Draft) keyOf(name string) names.Key {
 
 func (d *Draft) isName(word string) bool {
 	return d.servers[word] || len(d.Files) > 1 && slices.Contains(d.Files, word)
-}
-
-func with[V any](m map[string]V, key string, value V) map[string]V {
-	if m == nil {
-		m = make(map[string]V)
-	}
-	m[key] = value
-	return m
 }
 
 func (d *Draft) newKind(text string, isJSON bool) *kind {
@@ -202,7 +195,7 @@ func (d *Draft) newKind(text string, isJSON bool) *kind {
 		}
 		k.titles = append(k.titles, t)
 	}
-	d.kinds, d.byKey = append(d.kinds, k), with(d.byKey, string(d.key), k)
+	d.kinds, d.byKey = append(d.kinds, k), lists.With(d.byKey, string(d.key), k)
 	return k
 }
 

@@ -1,4 +1,4 @@
-// Package lists has the operations on slices that the standard library lacks.
+// Package lists has the operations on slices and maps that the standard library lacks.
 package lists
 
 import "slices"
@@ -31,4 +31,13 @@ func NonNil[T any](list []T) []T {
 		return []T{}
 	}
 	return list
+}
+
+// With sets a key of a map, which it makes if it is nil, and returns that map.
+func With[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+	if m == nil {
+		m = make(map[K]V)
+	}
+	m[key] = value
+	return m
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -124,7 +125,7 @@ const mostWriters = 1 << 12
 func (r *Reader) writerOf(t *Table, name string) string {
 	if name != "" {
 		if !r.writers[name] && len(r.writers) < mostWriters {
-			r.writers = with(r.writers, strings.Clone(name), true)
+			r.writers = lists.With(r.writers, strings.Clone(name), true)
 		}
 		return name
 	}
@@ -148,14 +149,6 @@ func (r *Reader) writerOf(t *Table, name string) string {
 	return cmp.Or(stated, stem, "stdin")
 }
 
-func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
-	if m == nil {
-		m = make(map[K]V)
-	}
-	m[key] = value
-	return m
-}
-
 // Group returns the group of a name in the current run, and sets it up on its first line.
 func (r *Reader) Group(t Trace, name string) *spec.Group {
 	title := name
@@ -167,7 +160,7 @@ func (r *Reader) Group(t Trace, name string) *spec.Group {
 		return t.Groups.List[earlier]
 	}
 	g := t.Groups.Get(strings.Clone(title), t.Profile, t.Shows|t.Facts())
-	r.latest = with(r.latest, strings.Clone(name), g.Index)
+	r.latest = lists.With(r.latest, strings.Clone(name), g.Index)
 	if hasEarlier {
 		t.Groups.Rows.Earlier[g.Index] = earlier
 	}
