@@ -89,6 +89,7 @@ func FuzzDraft(f *testing.F) {
 	f.Add("n1 became leader in term 3\nn1 {currentTerm} * {x+1} 'a' \"b\" \\ # : \x1b[31m \xff \u2028 steps:")
 	f.Add(`{"msg":"became leader\n- Restart: x","node":"a","term":1,"a b":{"#":[1]},"term":2,"":0,"\u0007":1}`)
 	f.Add("[n1] appends [{Term:1 Command:a b}] k=\"v w\"\n=== RUN   TestA\n{}")
+	f.Add("[n1*] appends [{Term:1 Command:a}]*\nn1 votes for n2\xff in term 2*")
 	f.Fuzz(func(t *testing.T, log string) {
 		if len(log) < 2000 {
 			requireUsable(t, log, draftOf(log))

@@ -118,7 +118,9 @@ func (k *kind) showsSeveralRoles() bool {
 
 // fillEntries gives {entries} to the only list of entries in a sentence.
 func (k *kind) fillEntries(entry string) {
-	isList := func(s *slot) bool { return s.all(func(value string) bool { return isListOfEntries(value, entry) }) }
+	isList := func(s *slot) bool {
+		return s.canHold("entries") && s.all(func(value string) bool { return isListOfEntries(value, entry) })
+	}
 	lists := slices.DeleteFunc(k.slots(), func(s *slot) bool { return !isList(s) })
 	if len(lists) == 1 && !slices.Contains(k.holes(), "entries") {
 		lists[0].hole = "entries"
@@ -249,7 +251,8 @@ func (k *kind) fillHoles(table holesByKey, keys map[*slot]names.Key) {
 	for _, s := range k.slots() {
 		hole, rival := table[keys[s]], taken[table[keys[s]]]
 		fits := func(value string) bool { return rows.Takes(hole, strings.TrimPrefix(value, s.prefix)) }
-		if hole == "" || s.hole != "" || s.lines < k.lines || !s.all(fits) {
+		isFree := s.hole == "" && s.lines >= k.lines
+		if hole == "" || !isFree || !s.canHold(hole) || !s.all(fits) {
 			continue
 		}
 		isNewer := slices.Contains([]names.Key{names.OwnTerm, names.NewTerm, names.NewRole, names.NewCommit}, keys[s])

@@ -60,6 +60,7 @@ type slot struct {
 	values []string // the different ones, up to one more than fewValues
 	hole   string   // that it is taken for; empty if none
 	prefix string   // of each value, which stays outside the hole
+	isOpen bool     // a star follows it in the row, so that only a number or a word has an end there
 }
 
 // leaf is one value of a line of JSON, or a whole line of text.
@@ -190,8 +191,8 @@ func (d *Draft) newKind(text string, isJSON bool) *kind {
 		for _, fixed := range l.fixed {
 			t.fixed = append(t.fixed, strings.Clone(fixed))
 		}
-		for range l.values {
-			t.slots = append(t.slots, &slot{})
+		for i := range l.values {
+			t.slots = append(t.slots, &slot{isOpen: t.isStarAfter(i)})
 		}
 		k.titles = append(k.titles, t)
 	}

@@ -53,6 +53,16 @@ func (t *title) pattern() string {
 	return stars().ReplaceAllString(loggersPrefix().ReplaceAllString(text, "*"), "*")
 }
 
+// isStarAfter reports whether a row has no text between a slot and the next star or hole.
+func (t *title) isStarAfter(slot int) bool {
+	next := asLiteral(t.fixed[slot+1])
+	isLast := slot+2 == len(t.fixed)
+	return strings.HasPrefix(next, "*") || next == "" && !isLast
+}
+
+// canHold reports whether a row would show where the value of a hole ends.
+func (s *slot) canHold(hole string) bool { return !s.isOpen || !rows.IsGap(hole) }
+
 // loggersPrefix matches a word before the time of a line. A check of several files takes it off, as if a collector had put it there.
 var loggersPrefix = lazy.MustCompile(`^[\w.-]+:\*`)
 

@@ -69,7 +69,8 @@ func (t *title) serverSlot() *slot {
 		isEarly := len(strings.FieldsFunc(before, func(r rune) bool { return r < 'A' })) <= mostWords && !beforePeer().MatchString(before)
 		looksLikeName := s.all(nameOfServer().MatchString) || beforeServer().MatchString(t.fixed[i]) && s.all(isSmallID().MatchString)
 		hasKey := strings.HasSuffix(t.fixed[i], "=") && names.KeyOf(lastWords(t.fixed[i], 1)) == names.Server
-		if isEarly && looksLikeName || hasKey {
+		isServer := isEarly && looksLikeName || hasKey
+		if isServer && s.canHold("server") {
 			return s
 		}
 	}

@@ -170,3 +170,9 @@ func Takes(holeName, value string) bool {
 	h, _ := holeNamed(holeName)
 	return new(values).take(&Table{}, capture{part: &part{isHole: true, hole: h}, text: value, isJSON: gjson.Valid(value)})
 }
+
+// IsGap reports whether only the text after a hole says where its value ends.
+func IsGap(holeName string) bool {
+	h, _ := holeNamed(holeName)
+	return h.takesAnyText()
+}
