@@ -81,7 +81,7 @@ func (t *trial) doubt(f *Finding) {
 func (t *trial) nameReadings(f *Finding) {
 	guesses := f.guesses
 	needsOrder := f.Open && t.group.Implied != 0 && t.group.Complete && !t.group.Counted // only their order keeps the lines from counting
-	if needsOrder {
+	if needsOrder && !t.group.Conventions.States(conventions.InOrder) {
 		guesses = conventions.Union(guesses, []conventions.Guess{conventions.InOrder.Guess()})
 	}
 	if guesses == nil {

@@ -43,7 +43,11 @@ func (w *writer) mappingQuestions(r *Report) {
 		w.mappingLines("", []string{answer})
 		asked = true
 	}
-	if asked || slices.ContainsFunc(r.questions(), isForMapping) {
+	switch {
+	case !asked && !slices.ContainsFunc(r.questions(), isForMapping):
+	case r.Groups != nil && r.Groups.Rows != nil:
+		w.aspect("to answer", "Add the line that is true to your mapping, and check again.")
+	default:
 		w.aspect("to answer", "Put such lines into a file, and check again with -m FILE. Or say what each line means, with: `"+r.draftCommand()+"`")
 	}
 }

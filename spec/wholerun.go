@@ -95,6 +95,9 @@ func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
 	if s.role != Leader || !s.leads() || timeout.Before.Has&HasRole != 0 {
 		return false
 	}
+	if !m.believes(ShowsRestart) { // it may have come back as a follower
+		return false
+	}
 	if timeout.After.Has&HasTerm != 0 {
 		return timeout.After.CurrentTerm == term+1
 	}

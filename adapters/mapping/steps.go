@@ -9,6 +9,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/plain"
 	"github.com/tracecheck/tracecheck/internal/rows"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,15 +32,21 @@ func (f *file) compileSteps() (*rows.Table, error) {
 		}
 		return nil, nil
 	}
-	for _, section := range []map[string]text{f.Keys, f.Events, f.Conventions} {
+	ofLines := maps.Clone(f.Conventions)
+	delete(ofLines, conventions.InOrder.String()) // no row can say whether the clocks of the servers agree
+	for _, section := range []map[string]text{f.Keys, f.Events, ofLines} {
 		for _, name := range slices.Sorted(maps.Keys(section)) {
-			return nil, section[name].Errorf("rows say everything, so keys, events and conventions cannot stand beside steps; write this entry as a row")
+			return nil, section[name].Errorf("rows say what each line means, so %s cannot stand beside steps; write this entry as a row", name)
 		}
+	}
+	stated, err := plain.NewMapping(plain.Sections{Conventions: f.Conventions}, "")
+	if err != nil {
+		return nil, err
 	}
 	f.Name.Value = cmp.Or(f.Name.Value, nameOfRows)
 	return rows.Compile(rows.Source{
 		Steps: f.Steps, Every: f.Every, Entry: f.Entry, Servers: f.Servers, None: f.None,
-		CountsFromZero: f.FirstIndex.Value == "0", IsDraft: f.Draft,
+		CountsFromZero: f.FirstIndex.Value == "0", IsDraft: f.Draft, Conventions: stated.Conventions,
 	})
 }
 

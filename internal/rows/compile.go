@@ -17,6 +17,7 @@ type Source struct {
 	None                []adapters.Scalar
 	CountsFromZero      bool
 	IsDraft             bool
+	Conventions         conventions.Value // says at most whether the lines of different servers are in order
 }
 
 // Table is the compiled rows of a mapping. It never changes, so all readers share it.
@@ -29,6 +30,7 @@ type Table struct {
 	none           []string          // the words for no server
 	countsFromZero bool
 	isDraft        bool
+	stated         conventions.Value
 
 	paths paths // the keys that the rows and every look at
 	shows conventions.Topics
@@ -67,7 +69,10 @@ var usualNone = []string{"", "-1", "none", "None", "nil", "<nil>", "null"}
 
 // Compile validates the rows of a mapping. It stops at the first mistake, whose position [adapters.InFile] adds to the error.
 func Compile(src Source) (*Table, error) {
-	t := &Table{servers: make(map[string]string), none: slices.Clone(usualNone), countsFromZero: src.CountsFromZero, isDraft: src.IsDraft}
+	t := &Table{
+		servers: make(map[string]string), none: slices.Clone(usualNone), countsFromZero: src.CountsFromZero, isDraft: src.IsDraft,
+		stated: src.Conventions,
+	}
 	for other, name := range src.Servers {
 		t.servers[other] = name.Value
 	}

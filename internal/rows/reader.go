@@ -176,7 +176,7 @@ func (r *Reader) setUp(t Trace, g *spec.Group) {
 	if g.WholeRun = t.Groups.WholeRun; g.WholeRun {
 		g.Shows |= t.factsOfWholeRun()
 	}
-	g.Counted = g.Complete && !r.IsMember
+	g.Counted = g.Complete && r.knowsOrder(t.Table)
 	g.RunsOn = !r.IsMember && r.writers != nil && !g.Complete // servers that share a file may share the process of a test
 	g.Adopt(t.conventions())
 	var voters spec.Set
@@ -186,6 +186,14 @@ func (r *Reader) setUp(t Trace, g *spec.Group) {
 	if voters.Len() > 0 {
 		g.Voters, g.VoterLists = g.Config(spec.Config{Quorums: []spec.Set{voters}}), 1
 	}
+}
+
+// knowsOrder reports whether the lines of different servers may be taken to be in their true order. Only clocks order several files.
+func (r *Reader) knowsOrder(t *Table) bool {
+	if t.stated.Knows(conventions.InOrder) {
+		return t.stated.Holds(conventions.InOrder)
+	}
+	return !r.IsMember
 }
 
 // markUnplaced marks the arrival of a message whose sender has had no line in this file. The file may have one log after the

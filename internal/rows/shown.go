@@ -68,7 +68,11 @@ func (t *Table) unfitted() *conventions.Rows {
 
 // conventions returns how the program logs.
 func (t *Table) conventions() conventions.Value {
-	return conventions.OfEvents.
+	all := conventions.OfEvents
+	for c, holds := range t.stated.Known() {
+		all = all.Stating(c, holds)
+	}
+	return all.
 		Stating(conventions.Restarts, t.shows.Has(conventions.OfRestarts)).
 		Stating(conventions.Votes, t.shows.Has(conventions.OfVotes)).
 		Stating(conventions.FollowerLogs, t.shows.Has(conventions.OfCopies)).
