@@ -143,6 +143,7 @@ func (d *Draft) collect(object gjson.Result, prefix string, depth int) {
 		path := prefix + name.Str
 		switch key := d.keyOf(name.Str); {
 		case len(d.leaves) >= mostLeaves:
+		case strings.ContainsFunc(name.Str, isUnprintable): // no row could name it
 		case v.IsObject() && depth < deepest && key != names.Command && v.Raw != "{}":
 			d.collect(v, path+".", depth+1)
 		case key == names.Server && len(d.servers) < mostKinds && !d.servers[v.String()]:

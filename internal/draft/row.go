@@ -20,7 +20,7 @@ func (k *kind) row(isDecoration func(*slot) bool) string {
 	var fields []string
 	add := func(path, pattern string) {
 		isListed := slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(field, keyText(path)+": ") })
-		if !isListed && strings.IndexFunc(path, isUnprintable) < 0 { // JSON may repeat a key, and YAML may not
+		if !isListed { // JSON may repeat a key, and YAML may not
 			fields = append(fields, keyText(path)+": "+quoted(pattern))
 		}
 	}
