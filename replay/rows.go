@@ -53,7 +53,8 @@ func (c *Checker) coverRows(s *Summary) {
 	_, fitted := c.groups.Rows.Shown()
 	if fitted.Has(conventions.OfCommits) {
 		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "that commits are kept"})
-		countsCopies := c.groups.WholeRun && fitted.Has(conventions.OfCopies|conventions.OfAcks)
+		knowsVoters := c.groups.WholeRun && len(c.groups.Voters) > 0
+		countsCopies := knowsVoters && fitted.Has(conventions.OfCopies|conventions.OfAcks)
 		s.Cover(Aspect{Topic: votersGap.Topic, Checked: countsCopies, Text: "the majorities of commits"})
 	}
 	if fitted.Has(conventions.OfCommands) {

@@ -57,7 +57,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if s.Verdict == replay.Inconclusive && s.Unanswered && r.Setting != "" {
 		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
 	}
-	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && f.Unless == "" })
+	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && !f.hasOtherExplanation() })
 	mayBeComplete := !s.Records() && !s.Spoilt && r.Against == ""
 	if r.needsRows() {
 		w.rowsAsNextStep(r)
@@ -212,7 +212,7 @@ func outcome(r *Report) string {
 			if f.RestsOn != nil {
 				return fmt.Sprintf("a rule is broken if %s; first at %s, %s %s (%s)", f.RestsOn[0].Text, r.at(f.Pos), f.Rule.ID, f.Rule.Name, prose.Plural(s.Open, "finding"))
 			}
-			if f.Unless != "" {
+			if f.hasOtherExplanation() {
 				return fmt.Sprintf("something looks wrong, but the input does not prove it, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, prose.Plural(s.Open, "finding"))
 			}
 			if f.class() == inconclusive {
@@ -460,3 +460,6 @@ func FactNames(f spec.Facts) []string {
 	}
 	return names
 }
+
+// hasOtherExplanation reports whether a finding would stay inconclusive even if no line were missing.
+func (f *Finding) hasOtherExplanation() bool { return f.Unless != "" || f.Doubtful }

@@ -242,7 +242,7 @@ func (m *Machine) electionQuorum(s *server, term uint64) (votesAreKnown bool) {
 		b.Message = sprintf("server %s became Leader of term %d with the votes of %s; that is not a majority of %s", m.Name(s.id), term, m.setText(s.granted), config)
 		for _, id := range s.granted.Members() {
 			if v, ok := m.server(id).disk.vote(term); ok && v.candidate == s.id && id != s.id {
-				m.because(b, v.by, "")
+				m.because(b, v.by, "votedFor "+m.Name(s.id))
 			}
 		}
 		m.becauseConfig(b, s, s.granted)

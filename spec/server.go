@@ -88,6 +88,8 @@ type server struct {
 
 	commitLacksTerm bool // no line has shown in which term it had highestCommit
 
+	leaderCommit leaderCommit // only where messages are implied
+
 	// Only with [Group.Implied].
 	candidacy    Message // the term and the log of its last election in which that log was known
 	resignedTerm uint64  // the last term that it has led, and in which it was a follower afterwards
