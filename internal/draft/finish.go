@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -19,22 +18,37 @@ func (d *Draft) Finish() {
 		hasServer := slices.Contains(k.holes(), "server") || !areNamed && len(d.Files) > 1
 		k.isSure = k.isSure && (hasServer || k.step == "BeginRun")
 	}
-	d.joinRuns()
+	d.joinKinds()
 	d.keepOneTimeout()
 }
 
-// joinRuns makes one kind of the starts of all tests.
-func (d *Draft) joinRuns() {
-	var first *kind
-	d.kinds = slices.DeleteFunc(d.kinds, func(k *kind) bool {
-		if k.step != "BeginRun" {
-			return false
+// joinKinds makes one kind of those that have the same row, such as lists of different lengths and the starts of all tests.
+func (d *Draft) joinKinds() {
+	var distinct []*kind
+	byRow := make(map[string]*kind)
+	joined := make(map[*kind]*kind)
+	for _, k := range d.kinds {
+		row := k.step + ": " + k.row(d.isDecoration)
+		if first := byRow[row]; first != nil {
+			first.absorb(k)
+		} else {
+			byRow[row], distinct = k, append(distinct, k)
 		}
-		if first = cmp.Or(first, k); first != k {
-			first.lines += k.lines
-		}
-		return first != k
-	})
+		joined[k] = byRow[row]
+	}
+	d.kinds = distinct
+	for key, k := range d.byKey {
+		d.byKey[key] = joined[k]
+	}
+}
+
+// absorb counts the lines of a kind with the same row as its own.
+func (k *kind) absorb(other *kind) {
+	k.lines += other.lines
+	for _, s := range k.columns {
+		s.lines += other.lines
+	}
+	k.isSure = k.isSure && other.isSure
 }
 
 // keepOneTimeout leaves the start of an election to the last kind that has its term, since each line for it would raise the term.
