@@ -189,3 +189,19 @@ assert (result, ctypes.get_errno()) == (-1, errno.ENOSYS)`), nil)
 	require.NotEmpty(t, loseAll(t, d))
 	require.NotEqual(t, "lost", read("log"))
 }
+
+// TestNode: from version 24 on, Node asks for a ring at every start.
+func TestNode(t *testing.T) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skip(err)
+	}
+	d, read := ran(t, `UV_USE_IO_URING=1 node --input-type=module -e '
+import { open } from "node:fs/promises";
+const log = await open("log", "a");
+await log.write("synced");
+await log.sync();
+await log.write(", and lost");'`, nil)
+	require.Empty(t, d.Report().Unfollowed)
+	require.NotEmpty(t, loseAll(t, d))
+	require.Equal(t, "synced", read("log"))
+}
