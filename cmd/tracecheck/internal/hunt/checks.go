@@ -103,11 +103,16 @@ func (r *run) checkOnce() {
 	} else if r.stopped && !r.crashed {
 		r.finding = unfinishedRun
 	}
+	var cited citations
 	for _, checked := range reports {
 		if f := gravest(checked.Findings); f != nil && !r.proved {
 			r.finding, r.proved = f.Rule.ID, provesFault(checked)
 			r.foundAfter = slices.IndexFunc(r.linesAtStep, func(p lineCounts) bool { return p.isAfter(f) })
+			cited = citationsOf(f)
 		}
+	}
+	if r.finding != "" {
+		r.weighSteps(cited)
 	}
 	r.passed = !r.stopped && len(reports) > 0 && !slices.ContainsFunc(reports, func(checked *report.Report) bool { return checked.ExitCode() != 0 })
 	if !r.passed && r.finding == "" {

@@ -156,6 +156,7 @@ func (r *run) answered(client string, body gjson.Result) {
 	case kind == "error" && slices.Contains(definite, code):
 		r.lastError = child.Shortened(body.Raw)
 		r.tell("answers step %d with error %d", r.numberOf(c.ID), code)
+		r.current().refuses = true
 		r.complete(c, "fail")
 	default:
 		r.lastError = child.Shortened(body.Raw)

@@ -63,6 +63,10 @@ const (
 
 func (m *message) is(kinds ...spec.MessageType) bool { return slices.Contains(kinds, m.kind) }
 
+func (m *message) isRejection() bool {
+	return m.is(vote, preVote, ack, heartbeatAck, installed) && !m.agrees
+}
+
 // network decides what becomes of each message, and remembers the latest ones so that they can arrive late.
 type network struct {
 	decoder     adapters.Decoder

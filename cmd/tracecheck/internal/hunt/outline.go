@@ -48,7 +48,10 @@ func within(lines []uint64, after, last uint64) (found []string) {
 
 // row returns a step as it is shown.
 func (s *toldStep) row(number int, cited citations) huntstep.Step {
-	row := huntstep.Step{First: number, Last: number, Text: s.sentence(), Server: s.server, From: s.from, Cause: s.cause, IsFault: s.isFault}
+	row := huntstep.Step{First: number, Last: number, Text: s.sentence(), Server: s.server, Cause: s.cause, IsFault: s.isFault}
+	if s.got != nil {
+		row.From = s.got.from
+	}
 	for _, m := range s.sent {
 		if !m.arrived && !slices.Contains(row.Lost, m.to) {
 			row.Lost = append(row.Lost, m.to)

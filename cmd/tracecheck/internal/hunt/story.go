@@ -22,15 +22,16 @@ type narration struct {
 
 // toldStep is a step of a script, with what has followed from it.
 type toldStep struct {
-	id      int    // in the run's journal. A heal has the id of the first of the many steps that it brings
-	server  string // empty for a heal
-	event   string // what the server is given, as in "n1 times out"
-	from    string // the sender of the message that it gets, if any
-	cause   int    // the number in the story of the step that has sent that message
+	id      int      // in the run's journal. A heal has the id of the first of the many steps that it brings
+	server  string   // empty for a heal
+	event   string   // what the server is given, as in "n1 times out"
+	got     *message // nil unless the step is a delivery
+	cause   int      // the number in the story of the step that has sent that message
 	effects []*effect
 	sent    []*message
 	isFault bool
 	isTick  bool
+	refuses bool // the server rejects a request, of a client or of another server
 
 	before, after lineCounts
 }
@@ -130,6 +131,7 @@ func (n *narration) tellSent(m *message) {
 	step := n.current()
 	e := step.effect("sends %s its "+m.noun()+m.details(), "")
 	e.names, step.sent = append(e.names, m.to), append(step.sent, m)
+	step.refuses = step.refuses || m.isRejection()
 }
 
 // numberOf returns the number in the story of a step in the journal.
@@ -141,7 +143,7 @@ func (n *narration) numberOf(id int) int {
 func (r *run) narrate(step script.Step, m *message, perform func() bool) (applied bool) {
 	told := toldStep{id: len(r.steps) + 1, server: step.Server, event: eventOf(step), isTick: step.Do == script.Tick, before: r.record.lineCounts()}
 	if m != nil {
-		told.from, told.cause = m.from, r.numberOf(m.name.Cause)
+		told.got, told.cause = m, r.numberOf(m.name.Cause)
 		told.event = fmt.Sprintf("%s gets %s's %s of step %d", m.to, m.from, m.noun(), told.cause)
 		if m.name.Nth > 0 { // that step has sent several
 			told.event += m.details()

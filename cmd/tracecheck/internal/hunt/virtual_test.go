@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -179,6 +180,37 @@ func TestLongRunGivesWayToAnother(t *testing.T) {
 	})
 }
 
+// TestWeighedRunShrinksInFewReplays: the steps that an old acknowledgement needs are spread over three terms.
+func TestWeighedRunShrinksInFewReplays(t *testing.T) {
+	h := &hunt{Options: Options{Launch: launch(virtualToy(toyraft.OldAcknowledgement)), Durable: true}, scratch: t.TempDir()}
+	playing(t, "late-to-reelected")
+	synctest.Test(t, func(t *testing.T) {
+		h.began = time.Now()
+		found := h.play(t.Context(), plan{nodes: 5, seed: 1, drive: (*run).explore, lessons: lessons{timeout: time.Second}})
+		require.Equal(t, "C01", found.finding)
+		small, _ := h.reproduce(t.Context(), found, 0, new(tally))
+		whole := small.asScript()
+
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		replays := 0
+		steps := script.Shrink(ctx, whole.Steps, 1, func(candidates [][]script.Step) (int, []script.Step) {
+			for _, steps := range candidates {
+				if replays++; replays == 12 {
+					cancel()
+				}
+				shorter := whole
+				shorter.Steps = steps
+				if r := h.playScript(t.Context(), shorter); r.shows(found) {
+					return 0, r.steps
+				}
+			}
+			return -1, nil
+		})
+		require.Less(t, len(steps), len(whole.Steps)/2)
+	})
+}
+
 func TestBurstIsOneStep(t *testing.T) {
 	h := &hunt{Options: Options{Launch: launch(virtualToy())}, scratch: t.TempDir()}
 	deliver := func(id int, to, from string, kind spec.MessageType, cause, nth int) script.Step {
@@ -230,6 +262,24 @@ func TestCorrectRaftPassesOnTheVirtualClock(t *testing.T) {
 	require.Zero(t, r.report.ExitCode(), r)
 	require.NotZero(t, r.configs)
 	require.Zero(t, r.undecided)
+	require.Equal(t, *runs+1, r.runs)
+}
+
+// TestSeedGivesOneHunt: with this seed, the finding comes so late that its run has the lessons of other runs than the first.
+func TestSeedGivesOneHunt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it searches for seconds; make test-long runs it")
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	huntWith := func(workers int) result {
+		runtime.GOMAXPROCS(workers)
+		return huntFor(t, virtualToy(toyraft.VoteNotStored), Options{Durable: true, Seed: 3, maxRuns: 200})
+	}
+	one, many := huntWith(1), huntWith(12)
+	require.Greater(t, one.runs, window(0)+1)
+	require.Equal(t, one.tally, many.tally)
+	require.Equal(t, contents(t, one.Script), contents(t, many.Script))
+	require.Equal(t, contents(t, one.Trace), contents(t, many.Trace))
 }
 
 // TestOrderedLinks numbers the messages in their bodies, and looks at those that arrive.

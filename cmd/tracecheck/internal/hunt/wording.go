@@ -17,7 +17,7 @@ import (
 
 func (m *message) noun() string {
 	switch {
-	case m.is(vote, preVote, ack, heartbeatAck, installed) && !m.agrees:
+	case m.isRejection():
 		return "rejection"
 	case m.is(ack, heartbeatAck, installed):
 		return "acknowledgement"

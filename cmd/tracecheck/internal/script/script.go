@@ -77,7 +77,11 @@ type Step struct {
 	Do     Verb   `json:"do"`
 	Server string `json:"server,omitempty"`
 	After  int64  `json:"after,omitempty"` // microseconds since the step before
-	At     int64  `json:"-"`               // the time when it ended, in microseconds; known only for a step that was just played
+
+	// These are known only for a step that was just played.
+	At     int64  `json:"-"` // the time when it ended, in microseconds
+	Weight Weight `json:"-"`
+	Needs  []int  `json:"-"` // the ids of the earlier steps without which it would probably do something else
 
 	Message Message    `json:"message,omitzero"`
 	Key     int        `json:"key,omitempty"`

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -141,4 +142,26 @@ func TestShrinkKeepsTimes(t *testing.T) {
 		return -1, nil
 	})
 	require.Equal(t, []Step{{ID: 10, Do: Read, Server: "n0", After: 90_000, At: 90_000}}, shrunk)
+}
+
+// TestShrinkThinsAtOnce: every tenth of 500 steps is needed, so no long part can go.
+func TestShrinkThinsAtOnce(t *testing.T) {
+	var steps []Step
+	for id := 1; id <= 500; id++ {
+		steps = append(steps, Step{ID: id, Do: Deliver, Server: "n0", Needs: []int{id - 10}})
+	}
+	isSpare := func(s Step) bool { return s.ID%10 != 0 }
+	needed := slices.DeleteFunc(slices.Clone(steps), isSpare)
+	var tried []string
+	Shrink(t.Context(), steps, 1, func(candidates [][]Step) (int, []Step) {
+		for _, c := range candidates {
+			require.NotContains(t, tried, fmt.Sprint(c))
+			tried = append(tried, fmt.Sprint(c))
+			if len(slices.DeleteFunc(slices.Clone(c), isSpare)) == len(needed) {
+				return 0, c
+			}
+		}
+		return -1, nil
+	})
+	require.Contains(t, tried[:10], fmt.Sprint(needed))
 }

@@ -3,6 +3,8 @@ package script
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"slices"
 )
 
@@ -16,10 +18,13 @@ type Trial func(candidates [][]Step) (first int, applied []Step)
 // Shrink removes ever smaller parts of some steps while they show their finding, until none can go or ctx is done. A trial
 // gets up to width candidates; that does not change the result.
 func Shrink(ctx context.Context, steps []Step, width int, try Trial) []Step {
-	s := shrinker{ctx: ctx, steps: steps, width: width, try: try}
+	s := shrinker{ctx: ctx, steps: steps, width: width, try: try, failed: map[fingerprint]bool{}}
+	s.dropStart()
+	s.thin(len(s.steps) / 2)
 
 	// Removing a step moves all later ones to an earlier time, which changes the behaviour of a Raft with many timers of its own. Such a
 	// Raft fails without its ticks only if the other steps keep their times. If that is so, the first pass keeps the times.
+	steps = s.steps
 	withoutTicks := slices.DeleteFunc(slices.Clone(steps), func(step Step) bool { return step.Do == Tick })
 	if s.attempt(withoutTicks); len(s.steps) == len(steps) {
 		s.keepsTimes = true
@@ -47,6 +52,7 @@ type shrinker struct {
 	width      int
 	try        Trial
 	keepsTimes bool
+	failed     map[fingerprint]bool // candidates that have not shown the finding
 }
 
 // removeParts goes once from halves of the steps down to single ones.
@@ -54,6 +60,7 @@ func (s *shrinker) removeParts() {
 	sortedAt := 2 * len(s.steps)
 	s.dropStart()
 	for size := (len(s.steps) + 1) / 2; size > 0; size = min(size*3/5, len(s.steps)/2) {
+		s.thin(4 * size)
 		if s.attempt(pastOfLast(s.steps)); 3*len(s.steps) < 2*sortedAt {
 			s.dropSorts()
 			sortedAt = len(s.steps)
@@ -95,14 +102,26 @@ func (s *shrinker) sweep(stride int, edit func(end int) []Step) {
 		var candidates [][]Step
 		var ends []int
 		for ; end > 0 && len(candidates) < s.width; end -= stride {
-			if c := edit(end); IsShorter(c, s.steps) {
-				candidates, ends = append(candidates, s.timed(c)), append(ends, end)
+			if c := s.timed(edit(end)); IsShorter(c, s.steps) && !s.failed[fingerprintOf(c)] {
+				candidates, ends = append(candidates, c), append(ends, end)
 			}
 		}
-		if first, applied := s.try(candidates); first >= 0 {
-			s.steps, end = applied, min(ends[first]-stride, len(applied))
+		first, applied := s.try(candidates)
+		if first >= 0 {
+			s.steps, end, candidates = applied, min(ends[first]-stride, len(applied)), candidates[:first]
+		}
+		for _, c := range candidates {
+			s.failed[fingerprintOf(c)] = true
 		}
 	}
+}
+
+// fingerprint is equal for candidates that a replay cannot tell apart.
+type fingerprint [sha256.Size]byte
+
+func fingerprintOf(steps []Step) fingerprint {
+	stored, _ := json.Marshal(steps) // a step holds nothing that could fail
+	return sha256.Sum256(stored)
 }
 
 func (s *shrinker) attempt(candidate []Step) {
