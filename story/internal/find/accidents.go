@@ -158,7 +158,11 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	} else {
 		now = l.find(record.ShowedTerm)
 		accepted, o := s.lastAccepted(l.start.at())
-		if now == nil || o == nil || s.mayHaveStarted(l.start, accepted) || o.group != now.Group || record.StoredTerm(now.Note.Term, now.Campaigns) >= o.from.Note.Term {
+		if now == nil || o == nil || s.mayHaveStarted(l.start, accepted) {
+			return nil
+		}
+		isLower := o.group == now.Group && record.StoredTerm(now.Note.Term, now.Campaigns) < o.from.Note.Term
+		if !isLower {
 			return nil
 		}
 		had = accepted.Place

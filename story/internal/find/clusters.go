@@ -72,8 +72,9 @@ func (q *analysis) replacedCluster() {
 		}
 	}
 	leader := slices.IndexFunc(q.leaderships, func(o *leadership) bool { return slices.Contains(fresh, o.leader) })
-	tooFew := 2*len(fresh) <= len(old) // they may be members that were added, or whose clocks are ahead
-	if leader < 0 || len(old) == 0 || tooFew || knowEachOther(old, fresh) || slices.ContainsFunc(q.incidents, (*Incident).LossIfTrue) {
+	areEnough := 2*len(fresh) > len(old) // a few may be members that were added, or whose clocks are ahead
+	tookOver := leader >= 0 && len(old) > 0 && areEnough
+	if !tookOver || knowEachOther(old, fresh) || slices.ContainsFunc(q.incidents, (*Incident).LossIfTrue) {
 		return
 	}
 	if !q.mayHaveHeldData(old, fresh) { // they only started first, and the next lines of their logs have not arrived
@@ -108,8 +109,13 @@ func (s *server) foundingStart() *event {
 // beginsAfterOthers reports whether the log of some server has ended before that of s begins.
 func (q *analysis) beginsAfterOthers(s *server) bool {
 	return slices.ContainsFunc(q.servers, func(other *server) bool {
-		return other != s && other.log != nil && timeOf(other.log.Last) != 0 && timeOf(other.log.Last) <= timeOf(s.log.First).plus(limit.ClockSlack) &&
-			timeOf(other.log.First) < timeOf(s.log.First).minus(limit.ClockSlack)
+		if other == s || other.log == nil {
+			return false
+		}
+		begins := timeOf(s.log.First)
+		beganEarlier := timeOf(other.log.First) < begins.minus(limit.ClockSlack)
+		hasEnded := timeOf(other.log.Last) != 0 && timeOf(other.log.Last) <= begins.plus(limit.ClockSlack)
+		return beganEarlier && hasEnded
 	})
 }
 

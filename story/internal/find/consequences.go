@@ -100,7 +100,9 @@ func ShowsLeaderBeside(m *record.Moment, leader spec.ID) bool {
 	case m.Kind == record.Refused:
 		return m.By != spec.Nil && m.By != leader
 	case m.Kind == record.Troubled && (m.Complaint.Kind == spec.LosesLeader || m.Complaint.Kind == spec.DropsLeader):
-		return len(m.With) > 0 && m.With[0] != leader || m.Complaint.Text != "" && m.Complaint.Kind == spec.DropsLeader && m.Server != leader
+		namesAnother := len(m.With) > 0 && m.With[0] != leader
+		anotherDropsIt := m.Complaint.Kind == spec.DropsLeader && m.Complaint.Text != "" && m.Server != leader
+		return namesAnother || anotherDropsIt
 	}
 	return false
 }

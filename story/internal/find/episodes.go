@@ -138,10 +138,11 @@ func (q *analysis) unreached(s *server) {
 		}
 		task, isSetting := settingTasks[cause]
 		replaced := slices.ContainsFunc(ep.events, func(e *event) bool { return e.Kind == record.BecameLeader })
+		isClearError := cause == spec.Refused || isSetting
 		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.at()) // the lines may end before it has lasted
-		lasts := ep.until.since(first.at()) >= limit.Overlooked || s.reachedLate(ep) || stillLost && (cause == spec.Refused || isSetting)
-		certain := cause == spec.Refused || slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w.trusted(ep) })
-		if !replaced && !s.succeededBy(ep) && !(lasts && (certain || isSetting)) {
+		lasts := ep.until.since(first.at()) >= limit.Overlooked || s.reachedLate(ep) || stillLost && isClearError
+		certain := isClearError || slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w.trusted(ep) })
+		if isAtFault := replaced || s.succeededBy(ep) || lasts && certain; !isAtFault {
 			continue
 		}
 		i := q.open(Unreachable, s, first.Place, Inferred)
@@ -186,8 +187,8 @@ func (s *server) runsWhileRefusing(ep *episode) *event {
 // Some systems complain only once.
 func (s *server) reachedLate(ep *episode) bool {
 	back, witnesses := s.contact(ep.from().plus(limit.ClockSlack)), ep.witnesses()
-	return back != nil && back.Note.Kind == spec.Reaches && len(witnesses) > 1 && slices.Contains(witnesses, back.by) &&
-		back.at().since(ep.from()) >= limit.Settling
+	byWitness := back != nil && back.Note.Kind == spec.Reaches && slices.Contains(witnesses, back.by)
+	return byWitness && len(witnesses) > 1 && back.at().since(ep.from()) >= limit.Settling
 }
 
 // reconnects reports whether a server has just been cut off. Its links come back one by one.

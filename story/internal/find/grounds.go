@@ -58,7 +58,9 @@ func (i *Incident) Loss() bool {
 
 // LossIfTrue is [Incident.Loss], whatever the incident rests on.
 func (i *Incident) LossIfTrue() bool {
-	return i.lossIfTrue || i.newGeneration || i.relapsed || i.Kind.Accident() && i.Kind != Wiped && i.Kind != OldCopy
+	isOfOneServer := i.Kind == Wiped || i.Kind == OldCopy // the others still have the data
+	isOfCluster := i.Kind.Accident() && !isOfOneServer
+	return i.lossIfTrue || i.newGeneration || i.relapsed || isOfCluster
 }
 
 // order returns the ground for saying that one line was written before another. For the lines of one server, that is a proof. For two

@@ -32,7 +32,8 @@ func (s *server) split() []*incarnation {
 	for _, e := range startsFirst(s.own) {
 		ended = ended || e.ends()
 		otherGroup := now.start != nil && now.start.Group != e.Group
-		if e.Kind == record.ProcessStarted || e.Kind == record.RaftStarted && (ended || !declared && !otherGroup) {
+		raftShowsProcess := ended || !declared && !otherGroup
+		if e.Kind == record.ProcessStarted || e.Kind == record.RaftStarted && raftShowsProcess {
 			now, ended = &incarnation{start: e}, false
 			all = append(all, now)
 			continue
@@ -302,7 +303,8 @@ func (s *server) missed(from, to instant) *event {
 	}
 	for _, o := range s.leaderships {
 		replaced := o.next != nil && o.next.leader != s && o.next.from.at() >= from && o.next.from.at() <= to
-		if replaced && (o.left == nil || o.left.at() >= to.minus(limit.ClockSlack)) && (first == nil || o.next.from.at() < first.at()) {
+		ledToTheEnd := o.left == nil || o.left.at() >= to.minus(limit.ClockSlack)
+		if replaced && ledToTheEnd && (first == nil || o.next.from.at() < first.at()) {
 			first = o.next.from
 		}
 	}

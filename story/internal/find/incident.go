@@ -1,6 +1,8 @@
 package find
 
 import (
+	"slices"
+
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
@@ -35,12 +37,12 @@ const (
 
 // Accident reports whether data may be gone because of such an incident.
 func (k IncidentKind) Accident() bool {
-	return k == Wiped || k == OldCopy || k == Forced || k == Restored || k == RolledBack || k == Merged
+	return slices.Contains([]IncidentKind{Wiped, OldCopy, Forced, Restored, RolledBack, Merged}, k)
 }
 
 // absence reports whether the others have to do without the server during such an incident.
 func (k IncidentKind) absence() bool {
-	return k == Down || k == Shutdown || k == Paused || k == CutOff || k == Unreachable || k == Suspended
+	return slices.Contains([]IncidentKind{Down, Shutdown, Paused, CutOff, Unreachable, Suspended}, k)
 }
 
 // ofLinks reports whether such an incident is about links between servers, and not about one server.

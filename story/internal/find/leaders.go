@@ -29,9 +29,10 @@ type Leaders struct {
 // leaders sums up the leaderships.
 func (q *analysis) leaders() Leaders {
 	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), IsShutDown: q.isShutDown()}
+	showsEnd := q.groups == 1 && !q.excerpt && !q.untested
 	for _, o := range q.leaderships {
 		l.Last, l.LastTerm = o.leader.name, o.from.Note.Term
-		l.Unended = o.outage && q.groups == 1 && !q.excerpt && !q.untested && !l.IsShutDown
+		l.Unended = o.outage && showsEnd && !l.IsShutDown
 		if l.IsShutDown && o.lostTo != nil && !o.lostTo.To.Known() {
 			continue
 		}

@@ -91,7 +91,9 @@ func (s *server) leave(e *event) {
 
 // heldAt reports whether no line up to an instant shows the leadership to be over.
 func (o *leadership) heldAt(t instant) bool {
-	return o.from.at() <= t && (o.left == nil || o.left.at() > t) && (o.next == nil || o.next.from.at() > t)
+	hasLeft := o.left != nil && o.left.at() <= t
+	isReplaced := o.next != nil && o.next.from.at() <= t
+	return o.from.at() <= t && !hasLeft && !isReplaced
 }
 
 // leadershipsBetween returns the leaderships that are held at some time in a stretch.
@@ -188,7 +190,8 @@ func (q *analysis) findOutages() {
 		}
 		handedOver := o.lostTo == nil || o.lostTo.Kind == Shutdown
 		o.resignedFor = q.ownRemoval(o)
-		if timeOf(from) == 0 || to.Known() && (timeOf(to) <= timeOf(from) || handedOver && timeOf(to).since(timeOf(from)) < limit.Second) {
+		isSeamless := timeOf(to) <= timeOf(from) || handedOver && timeOf(to).since(timeOf(from)) < limit.Second
+		if timeOf(from) == 0 || to.Known() && isSeamless {
 			continue
 		}
 		o.outage, o.lostAt = true, from
@@ -287,8 +290,11 @@ func (q *analysis) loss(o *leadership) record.Place {
 		if i.vague { // it began after the leader's last line
 			begins = timeOf(i.Evidence[0].Place)
 		}
-		endsLeadership := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
-		if timeOf(i.From) < o.from.at() || begins > end.plus(limit.ClockSlack) || !endsLeadership || o.keptMajority(i) || q.keptFollowers(o, i) {
+		endsProcess := i.Kind == Down || i.Kind == Shutdown
+		mayOutlast := !i.To.Known() || end <= i.settled || i.vague
+		isDuring := timeOf(i.From) >= o.from.at() && begins <= end.plus(limit.ClockSlack)
+		endsLeadership := isDuring && (endsProcess || mayOutlast)
+		if !endsLeadership || o.keptMajority(i) || q.keptFollowers(o, i) {
 			continue
 		}
 		o.lostTo = i
@@ -312,7 +318,8 @@ func (o *leadership) keptMajority(i *Incident) bool {
 	from, by := timeOf(i.From), timeOf(i.From).plus(limit.Quiet)
 	_, silent := o.leader.silentBetween(from.plus(limit.Overlooked), by)
 	ran := o.leader.runsAt(from, by) && !silent && !o.leader.starts.anyBetween(from, by)
-	return i.Kind == Unreachable && !i.vague && ran && o.heldAt(by) && !o.leader.alone.anyBetween(from.minus(limit.Overlooked), by)
+	ledOn := ran && o.heldAt(by) && !o.leader.alone.anyBetween(from.minus(limit.Overlooked), by)
+	return i.Kind == Unreachable && !i.vague && ledOn
 }
 
 // keptFollowers reports whether a majority went on following a leader that they could not reach. They would have campaigned
@@ -356,5 +363,6 @@ func (s *server) mayHear(o *leadership, t instant) bool {
 func (i *Incident) weakens(o Outage) bool {
 	began := !o.To.Known() || timeOf(i.From) <= timeOf(o.To)
 	lasted := !i.To.Known() || timeOf(i.To) >= timeOf(o.From)
-	return began && lasted && (i.Kind.absence() || i.Kind.ofLinks() || i.Kind == Removed || i.Kind == SlowDisk || i.Kind == Misconfigured)
+	takesVoter := i.Kind.absence() || i.Kind.ofLinks() || slices.Contains([]IncidentKind{Removed, SlowDisk, Misconfigured}, i.Kind)
+	return began && lasted && takesVoter
 }

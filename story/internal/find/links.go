@@ -177,7 +177,10 @@ func (q *analysis) idleLinkCut(b *linkFailure) bool {
 	x, y := b.by, b.peer
 	from, to := b.from().minus(limit.Overlooked), min(b.until, b.from().plus(limit.Quiet))
 	reverse := y.failureTo(x, from, b.from().plus(limit.Overlooked))
-	if reverse == nil || !reverse.silent() || b.until.since(b.from()) < limit.Overlooked || x.alone.anyBetween(from, to) || y.alone.anyBetween(from, to) {
+	isMutual := reverse != nil && reverse.silent()
+	lasts := b.until.since(b.from()) >= limit.Overlooked
+	oneIsAlone := x.alone.anyBetween(from, to) || y.alone.anyBetween(from, to)
+	if !isMutual || !lasts || oneIsAlone {
 		return false
 	}
 	bystanders := len(q.emptyLogs()) // a member without trouble may write nothing

@@ -92,7 +92,9 @@ func (s *server) refusedToRun() *event {
 // isMemberAtEnd reports whether Raft has had to do with a server, and no line has removed it. A server that only runs beside the
 // cluster, and was never added since its empty start, is none. Nor is one that a new generation has left behind.
 func (q *analysis) isMemberAtEnd(s *server, last *leadership) bool {
-	if s.removedAt(q.end) || s.retired && s.log == nil || q.hasObservers() && len(s.leaderships) == 0 && q.isObserver(s.name) {
+	hasLeft := s.removedAt(q.end) || s.retired && s.log == nil
+	onlyObserves := q.hasObservers() && len(s.leaderships) == 0 && q.isObserver(s.name)
+	if hasLeft || onlyObserves {
 		return false
 	}
 	var since instant
@@ -103,9 +105,20 @@ func (q *analysis) isMemberAtEnd(s *server, last *leadership) bool {
 		}
 	}
 	tookPart := len(s.reached.after(since))+len(s.members.after(since)) > 0
+	wasMissedOrLed := len(s.lost)+len(s.leaderships) > 0
+	isQuiet := !q.hasObservers() && s.looksLikeMember()
+	mayLeadLast := last != nil && s == last.leader || last == nil && s.log != nil
+	isOfFirstGeneration := since == 0 && (wasMissedOrLed || isQuiet)
+	return mayLeadLast || tookPart || isOfFirstGeneration
+}
+
+// looksLikeMember reports whether a server is known by its id, or has a log that is more than an empty start beside the cluster.
+func (s *server) looksLikeMember() bool {
+	if s.log == nil {
+		return s.hasID
+	}
 	isNew := slices.ContainsFunc(s.own, func(e *event) bool { return e.Kind == record.FoundNoData })
-	isQuiet := since == 0 && !q.hasObservers() && (s.log != nil && (!isNew || len(s.heard) > 0 || slices.ContainsFunc(s.complaints, (*event).losesLeader)) || s.log == nil && s.hasID)
-	return last != nil && s == last.leader || last == nil && s.log != nil || tookPart || isQuiet || since == 0 && len(s.lost)+len(s.leaderships) > 0
+	return !isNew || len(s.heard) > 0 || slices.ContainsFunc(s.complaints, (*event).losesLeader)
 }
 
 // lastingAbsence returns the absence of a server that no line shows to be over, or nil.
@@ -125,7 +138,8 @@ func (q *analysis) lastingAbsence(s *server) *Incident {
 	heardSince := s.contact(lastMissed.plus(limit.ClockSlack)) != nil
 	logEnds := s.log != nil && timeOf(s.log.Last) <= timeOf(i.From).plus(limit.Shutdown)
 	neverJoined := len(s.members) > 0 && len(s.own)+len(s.reached) == 0
-	if isBack || heardSince || i.settled < q.end.minus(limit.Quiet) && !logEnds && !neverJoined {
+	hasFaded := i.settled < q.end.minus(limit.Quiet) && !logEnds && !neverJoined
+	if isBack || heardSince || hasFaded {
 		return nil
 	}
 	return i

@@ -47,7 +47,9 @@ func (q *analysis) findMerger(led func(s *server, add *event) *leadership, ended
 
 // isNewTo reports whether another server adds this one in a line, and no line shows that it was removed before.
 func (s *server) isNewTo(add *event) bool {
-	return add.Kind == record.Added && add.by != s && add.at() != 0 && !add.replayed() && !s.wasRemovedBefore(add)
+	isAddedByPeer := add.Kind == record.Added && add.by != s
+	isFresh := isAddedByPeer && add.at() != 0 && !add.replayed()
+	return isFresh && !s.wasRemovedBefore(add)
 }
 
 // leadershipAt returns the leadership that the server's own log shows at the time of a line, or nil.

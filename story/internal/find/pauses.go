@@ -120,7 +120,8 @@ func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool
 	recent := wakes.since(timeOf(during.last())) <= limit.Quiet || len(s.reached.between(wakes.minus(limit.Waking), wakes.plus(limit.Waking))) > 0
 	// A follower behind a firewall is silent too, while it hears its leader. But it has nothing to catch up on afterwards.
 	noticed := len(s.wakingUp(gap)) > 0 || slices.ContainsFunc(during, (*event).prompt) || gap.Length() < limit.Settling
-	return missed && woke && recent && noticed && q.credible(s, during, wakes)
+	endsWithTrouble := woke && recent
+	return missed && endsWithTrouble && noticed && q.credible(s, during, wakes)
 }
 
 // credible reports whether those who complain speak for a majority, up to an instant. Otherwise the fault may be with them:

@@ -16,9 +16,12 @@ import (
 //
 // The cluster that it leads has gone on without what was lost.
 
+// mayRelapse reports whether an accident is certain, and is not yet known to have begun a new generation.
+func (i *Incident) mayRelapse() bool { return i.Ground != Inferred && !i.newGeneration }
+
 // relapse adds to the accident with which an incarnation began that the server then won a term which was over.
 func (q *analysis) relapse(s *server, l *incarnation, accident *Incident) {
-	if accident == nil || accident.Ground == Inferred || accident.newGeneration || l.start == nil || l.find(record.WasForced) != nil {
+	if accident == nil || !accident.mayRelapse() || l.start == nil || l.find(record.WasForced) != nil {
 		return
 	}
 	for _, won := range l.events {
@@ -65,7 +68,7 @@ func (q *analysis) relapseInNewGroup() {
 		won := o.next.from
 		k := slices.IndexFunc(q.incidents, func(i *Incident) bool {
 			between := timeOf(i.From) >= o.from.at() && timeOf(i.From) <= won.at()
-			return i.Kind == Wiped && i.Server == o.leader.name && between && i.Ground != Inferred && !i.newGeneration
+			return i.Kind == Wiped && i.Server == o.leader.name && between && i.mayRelapse()
 		})
 		if k < 0 {
 			continue

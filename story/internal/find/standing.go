@@ -202,7 +202,8 @@ func (q *analysis) contentFollower(s *State) string {
 		since = max(since, timeOf(a.Since))
 	}
 	isContent := func(m *server) bool {
-		return m.log != nil && !s.isAway(m.name) && !isAmong(s.Adrift, m) && !m.aloneAt(q.end) && !m.removedAt(q.end)
+		runs := m.log != nil && !s.isAway(m.name) && !m.removedAt(q.end)
+		return runs && !isAmong(s.Adrift, m) && !m.aloneAt(q.end)
 	}
 	within := limit.Span(q.system.MissesLeader())
 	for _, m := range q.servers {

@@ -324,7 +324,8 @@ func (q *analysis) findAdrift(s *State, last *leadership) {
 		m := q.named[x.Server]
 		lastAlone := m.alone.until()
 		isRecent := q.end.since(lastAlone) <= limit.Quiet && lastAlone.since(last.from.at()) >= limit.Settling
-		if !isRecent || m == last.leader || s.isAway(m.name) || !x.Removed && m.answer(lastAlone) != nil {
+		wasAnswered := !x.Removed && m.answer(lastAlone) != nil
+		if !isRecent || m == last.leader || s.isAway(m.name) || wasAnswered {
 			continue
 		}
 		s.Adrift = append(s.Adrift, x)

@@ -44,7 +44,10 @@ func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *In
 	tookPart := slices.ContainsFunc(l.events, func(e *event) bool { return e.Group != nil && e.at() < until.minus(limit.Preamble) })
 	missed := len(s.lost.between(l.start.at().plus(limit.Settling), until)) > 0
 	staysSealed := q.system.StartsSealed() && raft == nil && next == nil && l.find(record.ShutDown) == nil // then it writes nothing more
-	if until.since(l.start.at()) < limit.LateRaft && !staysSealed || tookPart || s.contactBetween(l.start.at(), until.minus(limit.Preamble)) || !missed && !q.system.StartsSealed() {
+	isLate := until.since(l.start.at()) >= limit.LateRaft || staysSealed
+	wasHeard := tookPart || s.contactBetween(l.start.at(), until.minus(limit.Preamble))
+	matters := missed || q.system.StartsSealed()
+	if !isLate || wasHeard || !matters {
 		return nil
 	}
 	i := q.open(Suspended, s, l.start.Place, Inferred)
