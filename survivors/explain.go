@@ -190,6 +190,9 @@ func (r *Result) explainRestart(s *sentences) {
 	if len(r.Missing) > 0 {
 		s.say("The %s of %s %s not needed.", prose.Choose(len(r.Missing), "disk", "disks"), prose.List(r.Names(r.Missing...)), isAre(len(r.Missing)))
 	}
+	if len(r.away()) > 0 {
+		s.say("If you have another disk, compare it too. If a member was ever started from an old copy, only that disk may show what was lost.")
+	}
 	// Newer versions of hashicorp/raft give no vote to a candidate that they do not know as a voter.
 	knowBest := filter(r.fit, func(d *Disk) bool { return d.listsVoter(r.Best) })
 	if !wins(r.Best, knowBest) && r.Pick != nil && len(r.System.New) > 0 {

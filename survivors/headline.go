@@ -111,7 +111,7 @@ func (r *Result) restart() string {
 	case r.assumptions().Guesses() != nil:
 		text = r.order("start %s %s.", prose.List(all), again)
 	default:
-		text = r.order("start %s %s: no committed %s is lost.", prose.List(all), again, r.System.Entry)
+		text = r.order("start %s %s: of what these disks hold, no committed %s is lost.", prose.List(all), again, r.System.Entry)
 	}
 	if len(r.Plan.Then) > 0 {
 		text += fmt.Sprintf(" Start %s first.", prose.List(names(r.Plan.First)))
@@ -119,15 +119,20 @@ func (r *Result) restart() string {
 	return warning + text
 }
 
-// wanted says which disks would make a majority: "the disk of n2 or n3". It is empty if that is not known.
-func (r *Result) wanted() string {
-	var away []string
+// away returns the ids of the voters whose disks are not here at all.
+func (r *Result) away() (away []string) {
 	for _, id := range r.Missing {
 		here := slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Member == id && !r.config.replaced(d) })
 		if !here {
 			away = append(away, id)
 		}
 	}
+	return away
+}
+
+// wanted says which disks would make a majority: "the disk of n2 or n3". It is empty if that is not known.
+func (r *Result) wanted() string {
+	away := r.away()
 	names := r.Names(away...)
 	slices.Sort(names)
 	switch need := len(r.Voters)/2 + 1 - len(r.voting()); {

@@ -71,7 +71,7 @@ func TestRealCluster(t *testing.T) {
 
 	out, code := compare(t, dir)
 	require.Equal(t, 0, code, out)
-	require.Contains(t, out, "Start n1, n2 and n3 again, unchanged: no committed entry is lost.")
+	require.Contains(t, out, "Start n1, n2 and n3 again, unchanged: of what these disks hold, no committed entry is lost.")
 	out, code = compare(t, filepath.Join(dir, "n2"))
 	require.Equal(t, 4, code, out)
 	require.Contains(t, out, "If you cannot get back the disk of n1 or n3, make the new cluster from n2.")
