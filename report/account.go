@@ -81,7 +81,7 @@ func (w *writer) fullAccount(r *Report) {
 		w.printf("          %s\n", r.describe(reason))
 	}
 	if s.Groups > 0 && r.Against == "" {
-		w.printf("  run     %s, %s, %s, commit %d\n", r.lastTerm(), prose.Plural(s.Elections, "election"), prose.Plural(s.Restarts, "restart"), s.MaxCommit)
+		w.printf("  run     %s, %s, %s, commit %d\n", r.lastTerm(), r.electionCount(), prose.Plural(s.Restarts, "restart"), s.MaxCommit)
 	}
 	w.actions(r.Use)
 	w.rules(s)

@@ -85,6 +85,9 @@ func (r *Report) isForVerbose(note replay.Note) bool {
 		return r.isPlain()
 	case "more", "voters":
 		return r.needsRows()
+	case "keys":
+		mayBeMisread := len(r.Summary.Gaps) > 0 || strings.Contains(note.Text, "(guessed)")
+		return strings.HasPrefix(note.Text, "these keys of Figure 2 were read") && !mayBeMisread
 	}
 	return false
 }

@@ -177,7 +177,7 @@ func (r *Report) proof(f *Finding) string {
 // asSentence turns a message into a sentence: "server 2 granted …" gets a capital and a full stop. A name at
 // the start is left as it is.
 func asSentence(message string) string {
-	for _, word := range []string{"server ", "in ", "leader ", "the ", "a ", "an ", "entry ", "voter ", "this ", "two ", "stale ", "lost ", "value "} {
+	for _, word := range []string{"server ", "in ", "leader ", "the ", "a ", "an ", "entry ", "voter ", "this ", "two ", "stale ", "lost ", "value ", "committed ", "node "} {
 		if strings.HasPrefix(message, word) {
 			first, size := utf8.DecodeRuneInString(message)
 			message = string(unicode.ToUpper(first)) + message[size:]

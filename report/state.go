@@ -44,9 +44,9 @@ func (r *Report) emergency() string {
 	}
 	switch {
 	case r.Summary.Verdict == replay.Loss: // the verdict says it
-	case r.Summary.Account.Lost(), r.Story != nil && r.fate() == dataLost:
+	case r.Summary.Account.Lost(), r.hasLostMetadata(), r.Story != nil && r.fate() == dataLost:
 		words = append(words, "data lost")
-	case r.uncleanElections() != "":
+	case r.uncleanElections() != "", r.hasDroppedRecords():
 		words = append(words, "data may be lost")
 	}
 	if words == nil {
@@ -103,7 +103,7 @@ func (r *Report) fate() fate {
 		return i.Loss() && (i.Kind == story.Wiped || i.Kind == story.RolledBack)
 	}
 	switch account := r.Summary.Account; {
-	case had(provesLoss), account.Lost(), r.lostEntries() != "":
+	case had(provesLoss), account.Lost(), r.lostEntries() != "", r.hasLostMetadata():
 		return dataLost
 	case breaks("I09"), had((*story.Incident).Diverges):
 		return dataDiffers
@@ -111,7 +111,7 @@ func (r *Report) fate() fate {
 		return dataLost
 	case had((*story.Incident).Endangers), r.isSuspected() && len(r.victims()) > 1, slices.ContainsFunc(r.Findings, r.endangersData):
 		return dataAtRisk
-	case r.uncleanElections() != "", r.mayBeReplaced(), r.others.mayReplace:
+	case r.uncleanElections() != "", r.hasDroppedRecords(), r.mayBeReplaced(), r.others.mayReplace:
 		return dataAtRisk
 	case r.isSuspected(), r.Assumed.MayHide() != nil: // the logs that were checked apart may show more, or explain an alarm
 		return dataUnknown
@@ -158,6 +158,18 @@ func (r *Report) endangersData(f *Finding) bool {
 // provesLostWrite reports whether a history shows an acknowledged write that no later read has.
 func (f *Finding) provesLostWrite() bool {
 	return f.class() == violation && f.evidenceKind() == inHistory && strings.HasPrefix(f.Message, "lost write")
+}
+
+// hasLostMetadata reports whether a violation proves that Kafka's controllers have lost committed records.
+func (r *Report) hasLostMetadata() bool {
+	return slices.ContainsFunc(r.Findings, func(f *Finding) bool {
+		return f.class() == violation && strings.HasPrefix(f.Message, "committed metadata is lost")
+	})
+}
+
+// hasDroppedRecords reports whether a disk has changes of Kafka's metadata that the latest leader lacks. They may have been committed.
+func (r *Report) hasDroppedRecords() bool {
+	return slices.ContainsFunc(r.Summary.Notes, func(note replay.Note) bool { return note.Topic == "dropped" })
 }
 
 // mayBeReplaced reports whether other logs show an empty cluster that begins when this one ends.

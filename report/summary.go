@@ -48,6 +48,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.repeats })
 	}
 	w.head(r, entries, "  ")
+	w.field("count", 100, r.countsByRule())
 	w.data(r)
 	w.unreadData(r)
 	w.history(r)
@@ -257,7 +258,18 @@ func (r *Report) scope() string {
 	if n := r.Lines.Unrecognised; n > 0 {
 		lines += fmt.Sprintf(" (%s not recognised)", prose.Thousands(n))
 	}
-	return fmt.Sprintf("%s, %s, %s, %s%s", lines, servers, r.lastTerm(), prose.Plural(s.Elections, "election"), r.period())
+	return fmt.Sprintf("%s, %s, %s, %s%s", lines, servers, r.lastTerm(), r.electionCount(), r.period())
+}
+
+// electionCount returns "3 elections". The lines may show further leaders without their elections, as a follower's log does. Then it
+// returns "3 elections (2 implied)".
+func (r *Report) electionCount() string {
+	shown := r.Summary.Elections
+	if r.Story == nil || uint64(len(r.Story.Reigns)) <= shown {
+		return prose.Plural(shown, "election")
+	}
+	all := uint64(len(r.Story.Reigns))
+	return fmt.Sprintf("%s (%s implied)", prose.Plural(all, "election"), prose.Thousands(all-shown))
 }
 
 // lastTerm returns "term 3", or for Kafka "epoch 3".

@@ -57,8 +57,21 @@ func (p Position) seenFrom(other Position) string {
 	if p.Source == other.Source {
 		return p.within()
 	}
-	if filepath.Dir(p.Source) == filepath.Dir(other.Source) {
-		p.Source = filepath.Base(p.Source)
-	}
+	p.Source = withoutSharedFolder(p.Source, other.Source)
 	return p.String()
+}
+
+// withoutSharedFolder returns a path from the deepest folder that also holds another. Only a file beside the other one is left
+// with nothing but its name.
+func withoutSharedFolder(path, other string) string {
+	if filepath.Dir(path) == filepath.Dir(other) {
+		return filepath.Base(path)
+	}
+	for folder := filepath.Dir(other); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
+		rest, isWithin := strings.CutPrefix(path, folder+string(filepath.Separator))
+		if isWithin && rest != filepath.Base(path) {
+			return rest
+		}
+	}
+	return path
 }

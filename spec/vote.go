@@ -116,6 +116,7 @@ func (m *Machine) grants(s *server, msg *Message) {
 	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
 		s.vote = votedFor(s.id, won.By)
 	}
+	votedAt := s.vote.By.Ref
 	// Granting the same candidate again is allowed, because a request can be repeated.
 	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
 	truth := Is(free() || m.restartedInTerm(s) && free())
@@ -128,7 +129,10 @@ func (m *Machine) grants(s *server, msg *Message) {
 		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
 		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s reject (term %d), or any grant after %s reaches term ≥ %d", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
-		b.Help = sprintf("a restart of %s that lost its vote would look like this", m.Name(s.id))
+		b.Help = "the usual cause is a server that grants a vote without testing votedFor, or clears votedFor within a term, as when a candidate steps down"
+		if mayHaveRestarted := votedAt < s.startedAt; mayHaveRestarted {
+			b.Help = sprintf("a restart of %s that lost its vote would look like this. Without one, %s", m.Name(s.id), b.Help)
+		}
 		m.finish(b, "grants in the same term to another candidate", FieldTerm, FieldVote, FieldMessageTerm, FieldMessageResult)
 	}
 	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.

@@ -292,7 +292,7 @@ func (s *Story) change(from, to *Reign) string {
 	case from.End == HandedOver && from.By == to.Leader:
 		return phrase.Sentence("%s handed over to %s.", x, y)
 	case from.End == Stopped:
-		return phrase.Sentence("%s took over from %s, which was shut down%s.", y, x, gap)
+		return phrase.Sentence("%s took over from %s, which had stopped%s.", y, x, gap)
 	case from.End == Started:
 		return phrase.Sentence("%s took over from %s, which restarted%s.", y, x, s.later(to.Won, from.Until))
 	}

@@ -130,7 +130,7 @@ func (s *Story) because(m *Moment) string {
 	case m.End == NoQuorum:
 		return ": it heard from no majority"
 	case m.End == Stopped:
-		return ": it is shut down"
+		return ": its process ends"
 	case m.End == Resigned:
 		return ": it resigned"
 	case m.End == Deposed && m.By != spec.Nil:

@@ -183,7 +183,7 @@ var claims = []struct {
 	{`^(?:[Ss]erver )?(\S+) had its vote requests rejected by (.*)\.$`, reasoned},
 	{`^The only leader seen is (?:server )?(\S+?)(?: \(.*\))\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
 	{`^The last leader seen is (?:server )?(\S+) \((?:term|epoch) (\d+)\)\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
-	{`^(?:[Ss]erver )?(\S+) took over from (?:server )?(\S+?)(?: in (?:term|epoch) \d+)?(, which (?:restarted|was shut down).*?|, having campaigned.*)?(?:; nobody led for at least (.*))?\.$`, took},
+	{`^(?:[Ss]erver )?(\S+) took over from (?:server )?(\S+?)(?: in (?:term|epoch) \d+)?(, which (?:restarted|had stopped).*?|, having campaigned.*)?(?:; nobody led for at least (.*))?\.$`, took},
 	{`^(?:[Ss]erver )?(\S+) handed over to (?:server )?(\S+)\.$`, func(w, p *story.Story, m []string) string { return follows(w, m[1], m[2], story.HandedOver) }},
 	{`^(?:[Ss]erver )?(\S+) stepped down because it heard from no majority.*\.$`, func(w, _ *story.Story, m []string) string {
 		for _, r := range w.Reigns {
@@ -434,7 +434,7 @@ func took(whole, part *story.Story, m []string) string {
 		return why
 	}
 	kind, told := story.Start, strings.Contains(m[3], "restarted")
-	if strings.Contains(m[3], "shut down") {
+	if strings.Contains(m[3], "had stopped") {
 		kind, told = story.Stop, true
 	}
 	for _, r := range whole.Reigns {

@@ -31,7 +31,7 @@ const (
 	HandedOver  = record.HandedOver  // it was asked to hand over, and did
 	Deposed     = record.Deposed     // it learned of a later term
 	Started     = record.Started     // it restarted
-	Stopped     = record.Stopped     // it shut down cleanly
+	Stopped     = record.Stopped     // its process ended, by a shutdown or by a crash
 )
 
 // Kind classifies a [Moment].

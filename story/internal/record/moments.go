@@ -92,7 +92,7 @@ const (
 	HandedOver             // it was asked to hand over, and did
 	Deposed                // it learned of a later term
 	Started                // it restarted
-	Stopped                // it shut down cleanly
+	Stopped                // its process ended; a step Stop does not say whether it crashed
 )
 
 // Kind classifies a [Moment].

@@ -433,7 +433,7 @@ func (w *Watch) wasDown(l *Lane) {
 	}
 }
 
-// stops notes that a server shuts down cleanly.
+// stops notes that the process of a server ends.
 func (w *Watch) stops(l *Lane) {
 	if over := w.turns(l, spec.UnknownRole, l.term); over != nil {
 		over.End = Stopped
