@@ -8,9 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/manual"
 )
 
-//go:embed README.md start.md json.md metrics.md kafka-topics.md recorders.md hunt.md situations.md ci.md report.md
-//go:embed inputs.md clusters.md ask.md histories.md incident.md health.md data.md kafka.md kafka-clients.md survivors.md
-//go:embed trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
+//go:embed README.md start.md json.md live.md metrics.md kafka-topics.md recorders.md hunt.md situations.md ci.md report.md
+//go:embed inputs.md clusters.md ask.md histories.md incident.md health.md data.md kafka.md survivors.md
+//go:embed steps.md trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
 //go:embed adapters/mapping.md adapters/kraft.md adapters/etcd-*.md adapters/hashicorp*.md adapters/ccf.md
 //go:embed alerts.yaml report.schema.json findings.schema.json trace-format.schema.json
 var pages embed.FS

@@ -14,7 +14,7 @@ const checkDetails = `What you can pass, and the topic of the manual (tracecheck
   your own log        in text or JSON, with a mapping                                 mapping
   Kafka's metadata    log directories, dumps, or a running quorum at kraft://HOST     kraft
   server logs         also compressed, rotated, in archives or exported               inputs
-  -                   stdin, also a log that is still being written                   metrics
+  -                   stdin, also a log that is still being written                   live
   traces              of your own Raft: its state, its RPCs, or a store of Maelstrom  recorders
   data and status     data directories and snapshots, and what etcdctl prints         data
   histories           what clients were told, as Jepsen writes it or as JSON          histories

@@ -57,6 +57,8 @@ func TestHintsNameTopics(t *testing.T) {
 	for _, hint := range hints {
 		require.Contains(t, helpTopics(root), hint[1])
 	}
+	live, _, _ := tracecheck(t, "help", "live")
+	require.Contains(t, live, "tracecheck check -\n")
 	_, stderr, _ := tracecheck(t, "help", "jsno")
 	require.Contains(t, stderr, `did you mean "json"`)
 }
