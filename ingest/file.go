@@ -19,6 +19,7 @@ type File struct {
 	form       *wrap.Form      // by which [Split] takes it apart; nil if the first lines show it
 	recogniser Judge           // may be nil
 	plain      bool            // see [File.AsSeen]
+	digest     *digest         // see [File.WithDigestOf]; mostly nil
 }
 
 // AsSeen returns the same file, with what a source of it has found out. Plain lines, the oldest first, are then not
@@ -54,6 +55,7 @@ func (f File) Open(number int) (*Source, error) {
 	if err == nil {
 		s.Expect(Fields{}, f.recogniser)
 		s.knownPlain = f.plain && !s.prefixes
+		s.digest = f.digest
 	}
 	return s, err
 }

@@ -36,11 +36,6 @@ type thinRest struct {
 	size   int64 // in bytes, with the quiet lines
 }
 
-// serves reports whether the spool has all lines that a reader needs which skims in this way.
-func (t *thinRest) serves(how Skim) bool {
-	return how.Words == t.how.Words && how.Following <= t.how.Following && (how.Every == 0 || how.Every == t.how.Every)
-}
-
 // hasBeginning reports whether enough of a log is spooled, and it can only be read forwards.
 func (p *Part) hasBeginning() bool {
 	return p.log.Lines >= wholeLines && p.log.Size >= wholeBytes && p.direction.later > p.direction.earlier

@@ -81,5 +81,9 @@ func (l *Decoder) Skimming(every time.Duration) ingest.Skim {
 		return ingest.Skim{}
 	}
 	words := l.skimmed.Words()
-	return ingest.Skim{Words: words, Following: words.Following, Every: every, Keeper: &unexplained.Keeper{}}
+	how := ingest.Skim{Words: words, Following: words.Following, Every: every}
+	if l.warnings != nil {
+		how.Keeper = &unexplained.Keeper{}
+	}
+	return how
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
@@ -16,6 +17,9 @@ import (
 
 // mostHeads is how many bytes the first lines of all logs may take in memory.
 const mostHeads = 4 << 20
+
+// mostDigested is the same for what the surveys of long logs keep for their checks; see [roster.Log.Room].
+const mostDigested = 12 << 20
 
 // group asks the roster which logs of some files belong together. It returns a trace for each cluster, and for each file
 // that cannot be read, in the order of the files.
@@ -69,11 +73,15 @@ func (o *Options) stated(l *roster.Log) string {
 func (o *Options) logsOf(files []file) (logs []*roster.Log, fileOf map[*roster.Log]*file) {
 	fileOf = map[*roster.Log]*file{}
 	room := mostHeads
+	if o.digests == nil {
+		o.digests = new(atomic.Int64)
+		o.digests.Store(mostDigested)
+	}
 	guessed := o.adaptersOfNeighbours(files)
 	for i := range files {
 		f := &files[i]
 		add := func(l *roster.Log) {
-			room = l.Free(room)
+			room, l.Room = l.Free(room), o.digests
 			logs, fileOf[l] = append(logs, l), f
 		}
 		switch t := f.trace(); {

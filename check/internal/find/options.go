@@ -1,6 +1,8 @@
 package find
 
 import (
+	"sync/atomic"
+
 	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
@@ -24,6 +26,8 @@ type Options struct {
 
 	// Progress is told how many of some files a stage has dealt with. It may be nil.
 	Progress func(stage string, done, all int)
+
+	digests *atomic.Int64 // the bytes that are left of [mostDigested]; nil before the first survey
 }
 
 func (o *Options) note(text string) {

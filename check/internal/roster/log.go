@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sync/atomic"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -23,6 +24,9 @@ type Log struct {
 	Stated string // the name of the cluster that the user has given it to, or [AllOne]
 	Alone  bool   // the part is the only log in its file
 	Quiet  bool   // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
+
+	// Room is the bytes that all logs may still keep of a survey to their end, so that the check need not read them again. It may be nil.
+	Room *atomic.Int64 `state:"-"`
 
 	// section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
 	section bool
@@ -51,7 +55,7 @@ const (
 // Read surveys the beginning of a finished log: one part of a file, or all of it if part is nil. adapter may be nil.
 func Read(in ingest.File, part *ingest.Part, adapter *decode.Choice) *Log {
 	l := &Log{Path: in.Path, file: in, Part: part, Adapter: adapter}
-	l.read(l.showsEnough, false)
+	l.read(l.showsEnough, nil)
 	return l
 }
 
@@ -127,12 +131,29 @@ func (l *Log) readUpTo(lines int) bool {
 	if l.Err != nil || l.whole || l.lines >= lines {
 		return false
 	}
-	l.read(func() bool { return l.lines >= lines }, true)
+	skim := l.skim
+	if lines == math.MaxInt {
+		skim = l.digest
+	}
+	l.read(func() bool { return l.lines >= lines }, skim)
 	return true
 }
 
-// read surveys the log from its start, until the first lines are read and enough returns true.
-func (l *Log) read(enough func() bool, skim bool) {
+func (l *Log) skim(src *ingest.Source) { src.Skim(l.decoder.Skimming(0)) }
+
+// digest skims a long log as its check will, and keeps the lines for that.
+func (l *Log) digest(src *ingest.Source) {
+	const long = 4 << 20
+	if l.Room == nil || l.Part != nil || src.Size() < long {
+		l.skim(src)
+		return
+	}
+	src.Digest(l.decoder.Skimming(decode.SignOfLife), l.Room)
+}
+
+// read surveys the log from its start, until the first lines are read and enough returns true. If skim is nil, none of the first
+// lines is skipped.
+func (l *Log) read(enough func() bool, skim func(*ingest.Source)) {
 	src, err := l.Open(0)
 	if err != nil {
 		l.Err = err
@@ -149,8 +170,8 @@ func (l *Log) read(enough func() bool, skim bool) {
 	}
 	l.survey = newSurvey(l.Adapter, head[:min(len(head), decode.SniffLines)])
 	defer l.end()
-	if skim {
-		src.Skim(l.decoder.Skimming(0))
+	if skim != nil {
+		skim(src)
 	}
 	var rec ingest.Record
 	for next := HeadLines; src.Next(&rec); {
@@ -160,12 +181,13 @@ func (l *Log) read(enough func() bool, skim bool) {
 		if next = l.lines + HeadLines; enough() {
 			return
 		}
-		if !skim { // the log is long enough for that to pay
-			skim = true
-			src.Skim(l.decoder.Skimming(0))
+		if skim == nil { // the log is long enough for that to pay
+			skim = l.skim
+			skim(src)
 		}
 	}
 	l.whole, l.broken = true, src.Err() != nil
+	l.file = l.file.WithDigestOf(src)
 }
 
 // Free frees the text of the first lines if it is longer than some room, and returns the room that is left. A folder may
