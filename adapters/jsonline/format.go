@@ -32,6 +32,9 @@ type Format[E any] struct {
 	// Finish runs on every valid object, when its holes are filled. It may be nil.
 	Finish func(e *E)
 
+	// Holds is about how many bytes an E points to outside its line. It counts towards the memory of each template.
+	Holds int
+
 	parsers sync.Pool // of *parser[E]: each has templates of its own, so none needs a lock
 }
 
@@ -77,17 +80,29 @@ func (f *Format[E]) Of(rec *ingest.Record) *Object[E] {
 // Ahead is an [ingest.Parser]. It parses records before their turn, on another core.
 func (f *Format[E]) Ahead(records []ingest.Record, memory any) any {
 	objects, _ := memory.([]Object[E])
-	if len(objects) < len(records) {
-		objects = make([]Object[E], min(len(records)*5/4, cap(records)))
+	if n := matter(records); len(objects) < n {
+		objects = make([]Object[E], min(n*5/4, cap(records)))
 		memory = objects
 	}
 	p := f.parser()
 	defer f.parsers.Put(p)
 	for i := range records {
-		p.parse(View(records[i].Data), &objects[i])
-		records[i].Parsed = &objects[i]
+		if rec := &records[i]; !rec.Quiet { // no decoder looks into a quiet line, and its text may be new each time
+			p.parse(View(rec.Data), &objects[0])
+			rec.Parsed, objects = &objects[0], objects[1:]
+		}
 	}
 	return memory
+}
+
+// matter returns how many of some records are not quiet.
+func matter(records []ingest.Record) (n int) {
+	for i := range records {
+		if !records[i].Quiet {
+			n++
+		}
+	}
+	return n
 }
 
 // View returns bytes as a string without a copy. They must not change while it is in use.
@@ -143,18 +158,19 @@ func (p *parser[E]) parseSlowly(text string, o *Object[E]) {
 	if o.Fields, o.Syntax = zero, syntaxOf(text); o.Syntax != Valid {
 		return
 	}
-	object := p.read(text, &o.Fields)
-	if p.hasRoom() && len(text) <= longestTemplate && p.recorder.settle() && !RepeatsKey(object) {
-		p.learn(strings.Clone(text))
+	if p.hasRoom() && len(text) <= longestTemplate {
+		p.learn(strings.Clone(text), &o.Fields)
+	} else {
+		p.read(text, &o.Fields)
 	}
 }
 
-// learn reads a line once more, from a copy: its template and its struct outlive the line.
-func (p *parser[E]) learn(text string) {
-	var e E
-	if p.read(text, &e); p.recorder.settle() && p.trie.insert(text, p.recorder.holes, len(p.structs)) {
-		p.structs = append(p.structs, e)
-		p.trie.size += int(unsafe.Sizeof(e))
+// learn reads the copy of a line, since its template and its struct outlive the line.
+func (p *parser[E]) learn(text string, e *E) {
+	object := p.read(text, e)
+	if p.recorder.settle() && !RepeatsKey(object) && p.trie.insert(text, p.recorder.holes, len(p.structs)) {
+		p.structs = append(p.structs, *e)
+		p.trie.size += int(unsafe.Sizeof(*e)) + p.format.Holds
 	}
 }
 

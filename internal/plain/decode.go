@@ -49,6 +49,7 @@ type decoder struct {
 type current struct {
 	rec     *ingest.Record
 	l       *line
+	own     line // a copy for l, if a second decoder reads the line too; see [decoder.Scout]
 	use     *use // of its event
 	c       *cluster
 	s       *server
@@ -111,6 +112,8 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	d.mistakes.Reset()
 	d.rec, d.l, d.head, d.last, d.used = rec, &o.Fields, a, nil, 0
 	if d.member {
+		d.own = o.Fields
+		d.l = &d.own
 		d.readTick()
 	}
 	out := d.line()

@@ -1,10 +1,11 @@
 package plain
 
 import (
+	"encoding/binary"
 	"hash/maphash"
+	"math/bits"
 	"sync/atomic"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/internal/names"
 )
@@ -14,14 +15,13 @@ import (
 
 // idleLines remembers the answers for recent wordings. Several goroutines may use it.
 type idleLines struct {
-	format   *jsonline.Format[line]
-	troubles *adapters.Words // that any log is searched for
-	seed     maphash.Seed
-	answers  [1 << 12]atomic.Uint64 // the hash of a wording, whose lowest bit is replaced by the answer
+	format  *jsonline.Format[line]
+	seed    maphash.Seed
+	answers [1 << 12]atomic.Uint64 // the hash of a wording, whose lowest bit is replaced by the answer
 }
 
 func newIdleLines(m Mapping) *idleLines {
-	return &idleLines{format: m.format(), troubles: adapters.NewWords(adapters.Vocabulary{AnyCase: true}), seed: maphash.MakeSeed()}
+	return &idleLines{format: m.format(), seed: maphash.MakeSeed()}
 }
 
 // has reports whether a line is idle.
@@ -37,7 +37,7 @@ func (i *idleLines) has(text []byte) bool {
 		}
 		slot.Store(answer)
 	}
-	return answer&1 == 1 && !i.troubles.Matter(text)
+	return answer&1 == 1
 }
 
 func (l *line) isIdle() bool {
@@ -59,24 +59,41 @@ func (l *line) isIdle() bool {
 // appendWording adds a line with a 0 for each number, and a # for each hexadecimal id.
 func appendWording(wording, text []byte) []byte {
 	const shortestID = 8
-	for at := 0; at < len(text); at++ {
-		start, kinds := at, byte(0)
-		for ; at < len(text) && hexKinds[text[at]] != 0; at++ {
-			kinds |= hexKinds[text[at]]
+	for start := firstDigit(text); start < len(text); start = firstDigit(text) {
+		for start > 0 && hexKinds[text[start-1]] != 0 {
+			start--
+		}
+		end, kinds := start, byte(0)
+		for ; end < len(text) && hexKinds[text[end]] != 0; end++ {
+			kinds |= hexKinds[text[end]]
 		}
 		switch {
-		case at-start >= shortestID && kinds&hexLetter != 0:
-			wording = append(wording, '#')
 		case kinds == hexDigit:
-			wording = append(wording, '0')
-		case kinds != 0:
-			wording = append(wording, text[start:at]...)
+			wording = append(append(wording, text[:start]...), '0')
+		case end-start >= shortestID:
+			wording = append(append(wording, text[:start]...), '#')
+		default:
+			wording = append(wording, text[:end]...)
 		}
-		if at < len(text) {
-			wording = append(wording, text[at])
+		text = text[end:]
+	}
+	return append(wording, text...)
+}
+
+// firstDigit returns where a text has one, or else its length. It looks at eight bytes at a time.
+func firstDigit(text []byte) (at int) {
+	const each = 0x0101010101010101
+	for ; at+8 <= len(text); at += 8 {
+		x := binary.LittleEndian.Uint64(text[at:]) ^ '0'*each // a digit becomes its value
+		tenOrMore := x | (x&(0x7f*each) + (0x80-10)*each)     // in the top bit of each byte
+		if digits := ^tenOrMore & (0x80 * each); digits != 0 {
+			return at + bits.TrailingZeros64(digits)/8
 		}
 	}
-	return wording
+	for at < len(text) && hexKinds[text[at]] != hexDigit {
+		at++
+	}
+	return at
 }
 
 const (

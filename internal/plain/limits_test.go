@@ -23,7 +23,7 @@ func word(n int) string {
 func TestMemoryIsBounded(t *testing.T) {
 	groups := &spec.Groups{}
 	d := newDecoder(groups, Mapping{}, Mapping{}.format())
-	for i := range maxShapes + 1 {
+	for i := range 4*maxEvents + 1 { // more than any of the limits
 		for _, text := range []string{
 			fmt.Sprintf(`{"node":"a","event":"Timeout","term":%d,"ring":%[1]d}`, i+1),
 			fmt.Sprintf(`{"node":"a","event":%q,"index":%d,%[1]q:1}`, word(i), i+1),

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
@@ -120,7 +119,8 @@ func (m Mapping) format() *jsonline.Format[line] {
 			dict.patterns = append(dict.patterns, p)
 		}
 	}
-	return &jsonline.Format[line]{Read: dict.read}
+	const sizeOfShape = 3 << 10 // with its map and its lists
+	return &jsonline.Format[line]{Read: dict.read, Holds: sizeOfShape}
 }
 
 func patternOf(name string) pattern {
@@ -145,10 +145,11 @@ type meaning struct {
 
 func (dict *dictionary) meaningOf(name string) meaning {
 	own := eventOf(name)
-	title, captured := dict.lookUp(name)
+	general := withoutNumbers(name)
+	title, captured := dict.lookUp(name, general)
 	e := dict.Events[title]
 	if e.Step == names.Unknown {
-		return meaning{event: own, title: withoutNumbers(name)}
+		return meaning{event: own, title: general}
 	}
 	e.Certainty = names.Stated
 	// A mapping that an earlier release has drafted gives "ack_received" the same step as raft.tla's action, which promises a line
@@ -166,9 +167,9 @@ func (dict *dictionary) meaningOf(name string) meaning {
 	return meaning{e, title, true, captured}
 }
 
-// lookUp returns the name under which the mapping has an event, and the values that this name captures.
-func (dict *dictionary) lookUp(name string) (title string, captured map[names.Key]string) {
-	general := withoutNumbers(name)
+// lookUp returns the name under which the mapping has an event, and the values that this name captures. general is the name
+// without its numbers.
+func (dict *dictionary) lookUp(name, general string) (title string, captured map[names.Key]string) {
 	for _, title := range [...]string{name, general} {
 		if _, ok := dict.Events[title]; ok {
 			return title, nil
@@ -196,25 +197,9 @@ func (dict *dictionary) withoutCaptured(title, name string) string {
 	return name
 }
 
-// events caches [names.EventOf], which is slow, for sentences that differ only in their numbers.
-var events = struct {
-	sync.Mutex
-	byName map[string]names.Event
-}{byName: make(map[string]names.Event)}
+// eventOfWording is [names.EventOf] for a name whose numbers and ids are all 0.
+var eventOfWording = cached(names.EventOf)
 
 func eventOf(name string) names.Event {
-	const mostCached, longest = 1 << 12, 400
-	name = name[:min(len(name), longest)]
-	general := numberOrID().ReplaceAllString(name, "0")
-	events.Lock()
-	defer events.Unlock()
-	e, cached := events.byName[general]
-	if !cached {
-		if len(events.byName) == mostCached {
-			clear(events.byName)
-		}
-		e = names.EventOf(general)
-		events.byName[strings.Clone(general)] = e
-	}
-	return e
+	return eventOfWording(numberOrID().ReplaceAllString(name[:min(len(name), longestCached)], "0"))
 }

@@ -26,8 +26,9 @@ var mayShowValues = lazy.MustCompile(`(?i)(term|epoch|index)\W{1,3}\d`)
 
 // quietLines implements [ingest.Words].
 type quietLines struct {
-	words ingest.Words // those of Raft, and the alarms and troubles that any log is searched for
-	idle  *idleLines
+	words    ingest.Words // those of Raft, and the troubles
+	troubles ingest.Words // and alarms, which any log is searched for
+	idle     *idleLines
 }
 
 // QuietLines returns the test for the lines that need not be decoded.
@@ -45,7 +46,11 @@ func (m Mapping) quietLines() *quietLines {
 	if slices.ContainsFunc(words, func(word string) bool { return len(word) < shortest }) {
 		words = []string{"{"} // so every line is decoded
 	}
-	return &quietLines{adapters.NewWords(adapters.Vocabulary{Always: words, AnyCase: true}), newIdleLines(m)}
+	return &quietLines{
+		words:    adapters.NewWords(adapters.Vocabulary{Always: words, AnyCase: true}),
+		troubles: adapters.NewWords(adapters.Vocabulary{AnyCase: true}),
+		idle:     newIdleLines(m),
+	}
 }
 
 // words returns the texts of which a line that matters has at least one, in any letter case.
@@ -75,7 +80,10 @@ func longestWord(text string) string {
 }
 
 func (q *quietLines) Matter(line []byte) bool {
-	return !new(levelFinder).isWholeLogLine(line) || q.words.Matter(line) && !q.idle.has(line)
+	if !new(levelFinder).isWholeLogLine(line) {
+		return true
+	}
+	return q.words.Matter(line) && (!q.idle.has(line) || q.troubles.Matter(line))
 }
 
 // Quiet only looks at the words. Package ingest asks [quietLines.FormTest] about each line that it cuts out.
@@ -84,7 +92,7 @@ func (q *quietLines) Quiet(lines []byte) int { return q.words.Quiet(lines) }
 func (q *quietLines) FormTest() func(line []byte) bool { return new(levelFinder).isWholeLogLine }
 
 func (q *quietLines) Suited(lines []byte) ingest.Words {
-	return &quietLines{q.words.Suited(lines), q.idle}
+	return &quietLines{q.words.Suited(lines), q.troubles.Suited(lines), q.idle}
 }
 
 // levelFinder remembers where the last line had its level, since a logger mostly writes it at the same place.

@@ -223,7 +223,7 @@ func (r *reader) leaveOut(f leaf) {
 	r.unread = append(r.unread, f.path)
 	name := names.Simple(f.path)
 	r.hidesLeader = r.hidesLeader || f.value.Type == gjson.String && strings.Contains(name, "leader")
-	if mayNameMeasure().MatchString(name) {
+	if mayNameMeasure(name) {
 		return
 	}
 	r.hidesNumber = r.hidesNumber || f.value.Type == gjson.Number
@@ -241,7 +241,7 @@ const mostDataKeys = 4
 // mayHoldData reports whether an unread key may hold a command or the data of the state machine. Beside an entry, any key may.
 func (r *reader) mayHoldData(name string) bool {
 	step := r.event.Step
-	return step == names.Apply || step == names.Unknown && r.find(names.Index) != nil || mayNameData().MatchString(name)
+	return step == names.Apply || step == names.Unknown && r.find(names.Index) != nil || mayNameData(name)
 }
 
 // takeRival reads a second key that names the server as well as the first.

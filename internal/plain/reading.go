@@ -16,7 +16,7 @@ import (
 // Limits for traces whose keys never repeat.
 const (
 	maxKeys   = 64
-	maxShapes = 1 << 12
+	maxShapes = 1 << 8 // each takes a few KB, and a sentence with a number in it makes a new one
 )
 
 // noteReading sets d.use to what is known of the line's event. For the first line of each [shape], it also adds the keys to those

@@ -22,8 +22,8 @@ var ofOneServer = lazy.MustCompile(`(?i)\b(term|epoch)\W*\d+|[\d.]+ ?[mµun]?s\b
 var (
 	mayNameIndex      = lazy.MustCompile(`(index|idx)$`)
 	mayNameOtherIndex = lazy.MustCompile(`prev|old|next|match|first|last|conflict|snapshot`)
-	mayNameData       = lazy.MustCompile(`(db|database|store|statemachine|kv|hash|checksum|digest)$`)
-	mayNameMeasure    = lazy.MustCompile(`time|tick|clock|date$|elapsed|duration|latency|took|[mun]s$|count|size|len$|length|total|bytes`)
+	mayNameData       = cachedMatch(`(db|database|store|statemachine|kv|hash|checksum|digest)$`)
+	mayNameMeasure    = cachedMatch(`time|tick|clock|date$|elapsed|duration|latency|took|[mun]s$|count|size|len$|length|total|bytes`)
 )
 
 // takeCaptured reads the values that the pattern of a mapped event names.

@@ -106,7 +106,7 @@ func (m *member) read() bool {
 	if m.count > 0 { // reading on overwrites what rec.Data points to
 		last := m.slot(m.count - 1)
 		last.data = append(last.data[:0], last.rec.Data...)
-		last.rec.Data = last.data
+		last.rec.Data, last.rec.Parsed = last.data, nil
 	}
 	s := m.slot(m.count)
 	for !m.Source.Next(&s.rec) {

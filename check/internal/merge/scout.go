@@ -9,7 +9,7 @@ import (
 // shown before it, and would be misled by lines from the future. For those, a second decoder reads ahead only to find the order. The
 // real one gets each line in its turn, so the lines mean the same as in one file.
 
-// scouted is a decoder that needs the lines of all logs in their merged order.
+// scouted is a decoder that needs the lines of all logs in their merged order. Its scout must not change what was parsed ahead.
 type scouted interface {
 	Scout(*spec.Groups) adapters.Decoder
 }
@@ -41,7 +41,6 @@ func (m *member) decodeAhead(s *slot) adapters.Decoder {
 func (m *member) decodeInTurn(s *slot) {
 	place := s.action.Flags & (spec.Unplaced | spec.Ahead | spec.Arrived)
 	wasReceipt := s.action.Kind == spec.Receive
-	s.rec.Parsed = nil // the scout may have changed it
 	s.out = m.Decode(&s.rec, &s.action)
 	if s.action.Kind == spec.Receive && !wasReceipt { // nothing has waited for its send
 		place |= spec.Unplaced
