@@ -60,7 +60,8 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 	if m.row == nil {
 		return found, false
 	}
-	found = Alarm{Rule: m.Rule, Means: m.expand(), Help: cmp.Or(m.Next, helps[m.Rule]), Repair: m.Repair, From: m.at[0], To: m.at[1]}
+	found = Alarm{Rule: m.Rule, Means: m.expand(), Help: cmp.Or(m.Next, helps[m.Rule]), Repair: m.Repair}
+	found.From, found.To = m.in.Locate(m.at[0], m.at[1])
 	if number(m.value("should")) < number(m.value("first")) { // the same message, about the other end of the log
 		found.Rule, found.Help = LogDamaged, helps[LogDamaged]
 		found.Means = "the commit index that this member has stored is older than the beginning of its log"

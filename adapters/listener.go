@@ -44,7 +44,7 @@ var alarmsAndNotes = newTable(alarms.rows, notes.rows)
 // Hear returns the rule that a line says is broken, or else its note, as [FindAlarm] and [FindTrouble] do. It returns neither
 // for a line of another program.
 func (l *Listener) Hear(line []byte) (*spec.Rule, spec.Note) {
-	from, to := alarmsAndNotes.keys().Range(line)
+	from, to := alarmsAndNotes.keys().Range(withHiddenWords(line))
 	if from == to {
 		return nil, spec.Note{}
 	}

@@ -33,3 +33,28 @@ func TestOtherSystemInALog(t *testing.T) {
 		require.Equal(t, want, kindOf(l.Hear(death)), adapter)
 	}
 }
+
+// TestMessagesInJSON: a message that a system writes as text means the same within the JSON of a logger.
+func TestMessagesInJSON(t *testing.T) {
+	inJSON := func(message string) []byte {
+		return []byte(`{"log.level":"WARN","message":"` + message + `","process.thread.name":"JRaft-Closure-1"}`)
+	}
+	var l Listener
+	_, note := l.Hear(inJSON("Cannot open channel to 2 at election address zk2:3888"))
+	require.Equal(t, "zk2:3888", note.Other)
+
+	const leaders = "Another peer 10.0.0.2:8081 declares that it is the leader at term 3 which was occupied by leader 10.0.0.1:8081"
+	const truncation = `Can\u0027t truncate logs before appliedId\u003dLogId [index\u003d14, term\u003d3], lastIndexKept\u003d11`
+	for line, quoted := range map[string]string{
+		string(inJSON(leaders + ".")): leaders,
+		string(inJSON(truncation)):    truncation,
+
+		`{"message":"stopped","error":{"stack_trace":"in C:\\new\n` + leaders + `\n\tat NodeImpl.java"}}`: leaders,
+	} {
+		alarm, ok := FindAlarm([]byte(line))
+		require.True(t, ok, line)
+		require.Equal(t, quoted, line[alarm.From:alarm.To])
+		require.NotContains(t, alarm.Means, `"`)
+		require.Equal(t, alarm.Rule, ruleOf(l.Hear([]byte(line))))
+	}
+}

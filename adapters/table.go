@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/internal/envelope"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/systems"
 )
@@ -84,18 +85,47 @@ type candidates []row
 
 // search returns the rows from the first to the last one whose text a line has.
 func (t *table) search(line []byte) candidates {
-	from, to := t.keys().Range(line)
+	from, to := t.keys().Range(withHiddenWords(line))
 	return t.rows[from:to]
+}
+
+// withHiddenWords adds its texts to a line of JSON that has a character as a number, as some loggers write > and '.
+func withHiddenWords(line []byte) []byte {
+	if !bytes.Contains(line, []byte(`\u`)) {
+		return line
+	}
+	all := slices.Clip(line)
+	for _, t := range envelope.Texts(line) {
+		all = append(append(all, '\n'), t.Text...)
+	}
+	return all
 }
 
 // find returns the first message that fits a line.
 func (c candidates) find(line []byte) match {
+	words := withHiddenWords(line)
 	for i := range c {
-		if at := c[i].locate(line); at != nil && !isSearch(line[:at[1]]) {
-			return match{&c[i], line, at}
+		if !bytes.Contains(words, c[i].wording) {
+			continue
+		}
+		for _, text := range c[i].textsIn(line) {
+			if at := c[i].locate(text.Text); at != nil && !isSearch(text.Text[:at[1]]) {
+				return match{&c[i], text, at}
+			}
 		}
 	}
 	return match{}
+}
+
+// textsIn returns what the pattern of a row may see of a line. One that was written for text would run past the message of a logger's
+// JSON, and take the next keys for a part of it.
+func (r *row) textsIn(line []byte) []envelope.Text {
+	if !r.system.LogsJSON {
+		if texts := envelope.Texts(line); texts != nil {
+			return texts
+		}
+	}
+	return []envelope.Text{{Text: line, To: len(line)}}
 }
 
 // locate returns where the message and the groups of its pattern are in a line, or nil.
@@ -107,7 +137,7 @@ func (r *row) locate(line []byte) []int {
 	case r.matches == nil:
 		return []int{from, from + len(r.wording)}
 	}
-	m := match{r, line, r.matches().FindSubmatchIndex(line)}
+	m := match{r, envelope.Text{Text: line}, r.matches().FindSubmatchIndex(line)}
 	if m.at != nil && r.Differ[0] != "" && m.value(r.Differ[0]) == m.value(r.Differ[1]) {
 		return nil
 	}
@@ -117,8 +147,8 @@ func (r *row) locate(line []byte) []int {
 // match is a message in a line. Its row is nil if there is none.
 type match struct {
 	*row
-	line []byte
-	at   []int
+	in envelope.Text // the line, or a text within its JSON
+	at []int         // in that
 }
 
 // groups returns the texts of the groups with a name that have matched.
@@ -128,7 +158,7 @@ func (m match) groups(name string) (texts []string) {
 	}
 	for k, has := range m.matches().SubexpNames() {
 		if has == name && m.at[2*k] >= 0 {
-			texts = append(texts, string(m.line[m.at[2*k]:m.at[2*k+1]]))
+			texts = append(texts, string(m.in.Text[m.at[2*k]:m.at[2*k+1]]))
 		}
 	}
 	return texts

@@ -7,6 +7,7 @@ var Consul = &System{
 	Name:     "Consul",
 	Adapters: []string{"hashicorp"},
 	Words:    []string{"consul"},
+	LogsJSON: true,
 	Manual:   "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
 
 	OfClients: []string{"  Server: false", " agent.client: ", " agent.client.serf.", `"@module":"agent.client`},

@@ -13,6 +13,7 @@ var Etcd = &System{
 	Name:     "etcd",
 	Adapters: []string{"etcd-server"},
 	Words:    []string{"etcd", "k3s", "rke2"},
+	LogsJSON: true,
 	Manual:   "https://etcd.io/docs/latest/op-guide/recovery/",
 
 	Data: &Data{Name: "etcd-data", Needs: "the data directories of at least two members, or a snapshot of each"},

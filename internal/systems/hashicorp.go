@@ -13,6 +13,7 @@ var HashicorpRaft = &System{
 	Name:     "hashicorp/raft",
 	Library:  true,
 	Adapters: []string{"hashicorp"},
+	LogsJSON: true,
 
 	Data:     hashicorpData,
 	Disks:    hashicorpDisks,

@@ -14,7 +14,8 @@ const supervised = `^(?:(?:\d{4}-\d\d-\d\d[T ]\S+|\w{3} +\d+ [\d:.]+) )?`
 
 // Host is what is below any server: its runtime, its logger, the journal and the operating system.
 var Host = &System{
-	Library: true,
+	Library:  true,
+	LogsJSON: true,
 
 	Life: []Message{
 		// A supervisor writes about many processes. Only a line that has lost its prefix is known to be about this one.

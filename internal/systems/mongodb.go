@@ -7,6 +7,7 @@ var MongoDB = &System{
 	Name:     "MongoDB",
 	Adapters: []string{"mongodb", "mongodb-text"},
 	Words:    []string{"mongo"},
+	LogsJSON: true,
 	Manual:   "https://www.mongodb.com/docs/manual/tutorial/resync-replica-set-member/",
 
 	Alarms: []Message{

@@ -7,6 +7,7 @@ var Nomad = &System{
 	Name:     "Nomad",
 	Adapters: []string{"hashicorp"},
 	Words:    []string{"nomad"},
+	LogsJSON: true,
 	Manual:   "https://developer.hashicorp.com/nomad/docs/manage/outage-recovery",
 
 	Data:  hashicorpData,

@@ -24,6 +24,10 @@ type System struct {
 	Words    []string // in lower case; a line that has one may be worth showing to the adapters
 	Manual   string   // the page on recovering a member; empty if none is known, since a front page helps nobody
 
+	// LogsJSON says that its own logger may write JSON, with values in keys beside the message. Its patterns then see such a line
+	// whole. Those of any other system see only the text that a logger has put into the JSON.
+	LogsJSON bool
+
 	// MissesLeader is how soon a server without a leader logs that, at the default level; 0 if it may never do so.
 	MissesLeader time.Duration
 	// MissesFollowers says that a leader logs a follower which does not answer.

@@ -7,6 +7,7 @@ var Vault = &System{
 	Name:     "Vault",
 	Adapters: []string{"hashicorp"},
 	Words:    []string{"vault", "openbao"},
+	LogsJSON: true,
 	Manual:   "https://developer.hashicorp.com/vault/docs/concepts/integrated-storage",
 
 	Data: hashicorpData,
