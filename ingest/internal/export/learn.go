@@ -21,6 +21,8 @@ type learned struct {
 	line    string          // the path of the field with the line, if the table of names would take another; otherwise empty
 	labels  map[string]bool // the paths of the fields that may name its origin
 	isTrace bool            // they wrap nothing: they have no text at all, or are a program's own log
+
+	hasEvents bool // they mean more with their attributes than their messages do alone; see [otlpEvent]
 }
 
 // NewParser returns a parser for a text that begins with some lines.
@@ -33,6 +35,9 @@ func NewParser(head [][]byte, f Fields) *Parser {
 	if f.Line == "" && f.Recogniser != nil {
 		p.learned.line = cmp.Or(c.understoodField(head, f.Recogniser), p.learned.line)
 		p.undecided = c.isAmbiguous() && c.understood == 0
+		if events := otlpEvents(head); events != nil && f.Recogniser.Understood(events) > c.understood {
+			return &Parser{Fields: f, learned: learned{hasEvents: true}}
+		}
 		readsBestWhole := func() bool {
 			return c.understood == 0 || f.Recogniser.Understood(head[:min(len(head), Seen)]) >= c.understood
 		}

@@ -45,6 +45,7 @@ type Parser struct {
 	maker    bool     // some name is one that only collectors use
 	hclog    bool     // the program's own JSON is that of hclog
 	payload  []byte   // the object in a field for structured lines
+	isEvent  bool     // Line is made from the whole record; see [otlpEvent]
 	guess    []byte   // a string that looks like a line, under a name that says nothing
 	logs     [][]byte // the strings that hold many lines
 	text     []byte   // holds Line
@@ -75,7 +76,13 @@ func (p *Parser) Parse(text []byte) bool {
 	}
 	partial := string(inside(v[partialField]))
 	p.Partial = partial == "P" || partial == "true"
-	p.Record.Line = p.line()
+	p.Record.Line, p.isEvent = p.line(), false
+	if p.learned.hasEvents {
+		if event := otlpEvent(text, p.Time); event != nil {
+			p.Record.Line, p.isEvent = event, true
+			return true
+		}
+	}
 	p.Several = p.Fields.Line == "" && slices.ContainsFunc(p.logs, func(log []byte) bool {
 		return !bytes.Contains(p.Record.Line, bytes.TrimSpace(Unescaped(inside(log))))
 	})
@@ -349,8 +356,8 @@ func otherTime(text []byte) (time.Time, bool) {
 func (p *Parser) wraps(text []byte) bool {
 	line := p.Record.Line
 	switch {
-	case line == nil:
-		return false
+	case line == nil, p.isEvent:
+		return p.isEvent
 	case len(line) == len(text): // the record is the line. A shipper may still have added where it comes from
 		return p.Pod != nil || p.Record.Host != nil && (p.hclog || p.Fields.Host != "") && p.ranks[hostField] <= 3
 	case p.maker, shape.LogLine(shape.Uncoloured(line)) && (p.values[lineField] != nil || p.guess != nil):
