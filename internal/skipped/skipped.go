@@ -1,6 +1,9 @@
 // Package skipped names the lines that skimming has passed over, so that an output can fetch the few that it shows.
 package skipped
 
+// WhyUnread is why a decoder ignores a line of which its user wants only the text. Nobody searches that for alarms and troubles.
+const WhyUnread = "not read"
+
 // Run is lines that follow each other in one log.
 type Run struct {
 	Log   int    // its number among the logs of the trace

@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/asked"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
@@ -99,7 +100,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: cmp.Or(rec.Aside, whyLost), Warn: adapters.RecordsMissing}
 	case rec.Decoded != nil: // already decoded, so there is no text to filter
 		return l.Inner.Decode(rec, a)
-	case rec.Aside != "" && !(l.readsTests && bytes.HasPrefix(rec.Data, []byte("=== RUN "))):
+	case rec.Aside != "" && !(l.readsTests && rec.BeginsTest()):
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
 	case rec.Flaws&ingest.TooLong != 0:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: WhyLong, Warn: adapters.LineTooLong}
@@ -151,7 +152,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	if out.Verdict == adapters.Checked {
 		l.listener.Step(rec.Data)
-	} else if out.Why != asked.WhyRound {
+	} else if out.Why != asked.WhyRound && out.Why != skipped.WhyUnread {
 		l.listen(rec, a, &out)
 	}
 	if kind := a.Note.Kind; l.duplicates != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
@@ -173,7 +174,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 // they overlap and a start or a stop may be there twice, the lines were sorted, or those of another system are among them.
 func (l *Decoder) disordered() bool {
 	beginsAgain := l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed)
-	return beginsAgain || l.duplicates != nil && l.duplicates.isUnsure() || l.order.isSorted() || l.shared != 0 || l.misleads()
+	mayOverlap := l.duplicates != nil && l.duplicates.isUnsure()
+	isRearranged := l.order.isSorted() || l.misleads()
+	return beginsAgain || mayOverlap || isRearranged || l.shared != 0
 }
 
 // misleads reports whether the disorder is of a kind in which a rule may seem broken. That is so if the lines of a second

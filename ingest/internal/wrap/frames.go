@@ -212,7 +212,8 @@ var goTest = kind{name: "the output of go test -json", detect: func(head [][]byt
 	return func(s *Stack) layer { return s.testEvent }
 }}
 
-const whyGoTest = "output of go test"
+// WhyGoTest is why a line is aside that go test has written, and no test. Only one that begins a test keeps its text.
+const WhyGoTest = "output of go test"
 
 func isGoTest(first []byte) bool {
 	if !bytes.Contains(first, []byte(`"Action"`)) || !shape.Like(first, "{") || !gjson.ValidBytes(first) {
@@ -235,7 +236,7 @@ func (s *Stack) testEvent(l *Line) bool {
 	}
 	fields := gjson.GetManyBytes(l.Text, "Action", "Package", "Output")
 	if fields[0].Str != "output" {
-		l.Text, l.Aside = nil, whyGoTest
+		l.Text, l.Aside = nil, WhyGoTest
 		return true
 	}
 	text, whole := bytes.CutSuffix([]byte(fields[2].Str), []byte("\n"))
@@ -244,9 +245,9 @@ func (s *Stack) testEvent(l *Line) bool {
 	switch {
 	case l.Aside != "" || shape.Object(l.Text):
 	case bytes.HasPrefix(l.Text, []byte("=== RUN ")): // keeps its text, since a row may say that a new cluster begins here
-		l.Aside = whyGoTest
+		l.Aside = WhyGoTest
 	case testFrame.Match(l.Text):
-		l.Text, l.Aside = nil, whyGoTest
+		l.Text, l.Aside = nil, WhyGoTest
 	default:
 		l.Text = l.Text[len(testLog.Find(l.Text)):]
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/draft"
 	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -132,7 +133,7 @@ func (g *glance) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if g.lines++; g.lines <= enough {
 		return g.Decoder.Decode(rec, a)
 	}
-	return adapters.Outcome{Verdict: adapters.Ignored, Why: mapping.WhyForeign}
+	return adapters.Outcome{Verdict: adapters.Ignored, Why: skipped.WhyUnread}
 }
 
 // try checks the logs by the draft as it is.
