@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -19,28 +20,45 @@ type workload struct {
 	name string
 	mb   int
 	make maker
+	run  command
 }
 
+// command is what a workload runs, and how that must end.
+type command struct {
+	args []string
+	exit int
+}
+
+var (
+	conforms     = command{[]string{"check", "-q"}, 0}
+	inconclusive = command{[]string{"check", "-q"}, 4}
+	drafts       = command{[]string{"mapping", "new"}, 0}
+)
+
 var workloads = []workload{
-	{"etcd", 300, logs(etcd, 1, plain)},
-	{"Consul", 300, logs(consul, 1, plain)},
-	{"Kafka", 300, logs(kafka, 1, plain)},
-	{"TiKV", 300, logs(tikv, 1, plain)},
-	{"MongoDB", 300, logs(mongodb, 1, plain)},
-	{"an application's JSON log", 100, logs(application, 3, joined)},
-	{"the same, ten times as long", 1000, logs(application, 3, joined)},
-	{"sentences with ids, in JSON", 100, logs(sentences, 3, plain)},
-	{"the same, by rows", 100, byRows(logs(sentences, 3, plain))},
-	{"etcd, three files", 300, logs(etcd, 3, plain)},
-	{"Consul, three files", 300, logs(consul, 3, plain)},
-	{"etcd, every third line a warning", 300, logs(etcdWithWarnings, 1, plain)},
-	{"etcd, CRI", 300, logs(etcd, 1, cri)},
-	{"etcd, Docker's json-file", 300, logs(etcd, 1, docker)},
-	{"etcd, three in compose", 300, logs(etcd, 3, compose)},
-	{"Consul, three in journalctl", 300, logs(consul, 3, journal)},
-	{"etcd, gzip", 300, logs(etcd, 1, gzipped)},
-	{"a directory of small traces", 30, smallTraces},
-	{"--spec", 10, lockServer},
+	{"etcd", 300, logs(etcd, 1, plain), conforms},
+	{"Consul", 300, logs(consul, 1, plain), conforms},
+	{"Kafka", 300, logs(kafka, 1, plain), conforms},
+	{"TiKV", 300, logs(tikv, 1, plain), conforms},
+	{"MongoDB", 300, logs(mongodb, 1, plain), conforms},
+	{"an application's JSON log", 100, logs(application, 3, joined), conforms},
+	{"the same, ten times as long", 1000, logs(application, 3, joined), conforms},
+	{"Ratis and an application, by rows", 100, ratisByRows, conforms},
+	{"the same, without a mapping", 100, ratis, inconclusive},
+	{"the same, `mapping new`", 100, ratis, drafts},
+	{"steps in sentences", 100, logs(sentences, 3, plain), conforms},
+	{"the same, five times as long", 500, logs(sentences, 3, plain), conforms},
+	{"steps in sentences, by rows", 100, byRows(logs(sentences, 3, plain)), conforms},
+	{"etcd, three files", 300, logs(etcd, 3, plain), conforms},
+	{"Consul, three files", 300, logs(consul, 3, plain), conforms},
+	{"etcd, every third line a warning", 300, logs(etcdWithWarnings, 1, plain), conforms},
+	{"etcd, CRI", 300, logs(etcd, 1, cri), conforms},
+	{"etcd, Docker's json-file", 300, logs(etcd, 1, docker), conforms},
+	{"etcd, three in compose", 300, logs(etcd, 3, compose), conforms},
+	{"Consul, three in journalctl", 300, logs(consul, 3, journal), conforms},
+	{"etcd, gzip", 300, logs(etcd, 1, gzipped), conforms},
+	{"a directory of small traces", 30, smallTraces, conforms},
+	{"--spec", 10, lockServer, conforms},
 }
 
 // byRows adds a mapping to the logs of [sentences].
@@ -62,7 +80,7 @@ func allWorkloads() []workload {
 	if !hasLongTrace() {
 		return workloads
 	}
-	return append(slices.Clone(workloads), workload{"a trace of etcd's raft", 364, longTrace})
+	return append(slices.Clone(workloads), workload{"a trace of etcd's raft", 364, longTrace, conforms})
 }
 
 func hasLongTrace() bool {
@@ -78,18 +96,19 @@ type prepared struct {
 	folder string
 	files  []string
 	flags  []string
+	run    command
 }
 
 func (w workload) prepare(parent string) *prepared {
-	p := &prepared{folder: must(os.MkdirTemp(parent, ""))}
+	p := &prepared{folder: must(os.MkdirTemp(parent, "")), run: w.run}
 	p.flags = w.make(p.folder, w.mb*1e6)
 	p.files = must(filepath.Glob(filepath.Join(p.folder, "*")))
 	return p
 }
 
-// check measures the command. A verdict other than conforms ends the run.
+// check measures the command. Another verdict than the expected one ends the run.
 func (p *prepared) check() cost {
-	return costOf(program, slices.Concat([]string{"check", "-q"}, p.flags, []string{p.folder})...)
+	return costWithExit(p.run.exit, program, slices.Concat(p.run.args, p.flags, []string{p.folder})...)
 }
 
 // baseline measures a tool on the text of the files.
@@ -111,12 +130,15 @@ type cost struct {
 
 func (c cost) times(other cost) float64 { return float64(c.cpu) / float64(other.cpu) }
 
-func costOf(name string, args ...string) cost {
+func costOf(name string, args ...string) cost { return costWithExit(0, name, args...) }
+
+func costWithExit(want int, name string, args ...string) cost {
 	cmd := exec.Command(name, args...)
 	cmd.Stdout = io.Discard // a pipe: grep stops at its first match if it writes to the null device
 	err := cmd.Run()
-	if foundNothing := name == "grep" && cmd.ProcessState.ExitCode() == 1; err != nil && !foundNothing {
-		panic(cmd.String() + ": " + err.Error())
+	exit := cmd.ProcessState.ExitCode()
+	if foundNothing := name == "grep" && exit == 1; exit != want && !foundNothing {
+		panic(fmt.Sprintf("%s: exit %d, not %d: %v", cmd, exit, want, err))
 	}
 	return spent(cmd.ProcessState)
 }

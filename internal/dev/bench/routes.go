@@ -12,11 +12,11 @@ import (
 // routed are the rows of the table that compares pipes and the page with the plain check of a file. Each makes one file.
 func routed() []workload {
 	rows := []workload{
-		{"one etcd log", 100, logs(etcd, 1, plain)},
-		{"three logs from compose", 100, logs(etcd, 3, compose)},
+		{"one etcd log", 100, logs(etcd, 1, plain), conforms},
+		{"three logs from compose", 100, logs(etcd, 3, compose), conforms},
 	}
 	if hasLongTrace() {
-		rows = append(rows, workload{"one trace of etcd's raft", 364, longTrace})
+		rows = append(rows, workload{"one trace of etcd's raft", 364, longTrace, conforms})
 	}
 	return rows
 }

@@ -245,13 +245,21 @@ func application() *system {
 	return s
 }
 
-// sentences is a service in Java whose messages hold ids, so that no two are alike. Many have a word of Raft, and are no step. All lines
-// are synthetic.
+// sentencesWithIDs are messages of which no two are alike. Many have a word of Raft, and are no step.
+var sentencesWithIDs = []string{
+	"request @I from client-@R took @R ms", "started upload of block @I with @R bytes", "closed container @R of pipeline @I",
+	"committed key /vol/bucket/@I in @R ms", "applied the quota of user-@R to bucket @I",
+}
+
+// logstash returns a line in the layout of logstash-logback-encoder.
+func logstash(level string, value int64, message string) string {
+	const layout = `{"@timestamp":"@TZ","@version":"1","level":%q,"level_value":%d,"logger_name":"shop.Store","thread_name":"worker-1","message":%q}`
+	return fmt.Sprintf(layout, level, value, message)
+}
+
+// sentences is a service in Java whose steps are sentences too, with their terms and servers in them. All lines are synthetic.
 func sentences() *system {
-	line := func(message string) string {
-		return `{"@timestamp":"@TZ","@version":"1","level":"INFO","level_value":20000,"logger_name":"shop.Store","thread_name":"worker-1","message":"` +
-			message + `"}`
-	}
+	line := func(message string) string { return logstash("INFO", 20000, message) }
 	s := &system{layout: "2006-01-02T15:04:05.000"}
 	s.election = func(n int) []logged {
 		leader, term := n%3, n+1
@@ -261,10 +269,7 @@ func sentences() *system {
 		vote := fmt.Sprintf("voted for n%d", leader+1)
 		return []logged{step(leader, "became candidate"), step((leader+1)%3, vote), step((leader+2)%3, vote), step(leader, "became leader")}
 	}
-	for _, message := range []string{
-		"request @I from client-@R took @R ms", "started upload of block @I with @R bytes", "closed container @R of pipeline @I",
-		"committed key /vol/bucket/@I in @R ms", "applied the quota of user-@R to bucket @I",
-	} {
+	for _, message := range sentencesWithIDs {
 		s.others = append(s.others, weighted{20, line(message)})
 	}
 	return s
