@@ -40,7 +40,7 @@ var may = map[string][]string{
 	"ingest":      {"recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
-	"adapters":    {"systems", "ingest", "spec"},
+	"adapters":    {"envelope", "systems", "ingest", "spec"},
 	"names":       {"ingest", "spec"},                                       // internal/names
 	"fragment":    {"ingest"},                                               // internal/fragment
 	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},      // internal/plain, the adapter for plain JSON
@@ -98,7 +98,7 @@ var may = map[string][]string{
 	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
 	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "oldnames"},
 
-	"cmd/drafting":     {"draft", "plain", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
+	"cmd/drafting":     {"skipped", "draft", "plain", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
 	"cmd/lostmetadata": {"check", "survivors", "replay", "adapters/*"},
 }
 
