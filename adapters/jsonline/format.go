@@ -141,15 +141,23 @@ const (
 var ignoreTemplates bool
 
 func (p *parser[E]) parse(text string, o *Object[E]) {
-	if t := p.trie.match(text); t != nil && !ignoreTemplates {
-		o.Fields, o.Syntax = p.structs[t.number], Valid
-		p.trie.fill(t, unsafe.Pointer(&o.Fields))
-	} else {
+	if o.Syntax = Valid; !p.fitsTemplate(text, &o.Fields) {
 		p.parseSlowly(text, o)
 	}
 	if o.Syntax == Valid && p.format.Finish != nil {
 		p.format.Finish(&o.Fields)
 	}
+}
+
+// fitsTemplate reports whether a line fits one. If so, it fills e, whose holes then point into that line.
+func (p *parser[E]) fitsTemplate(text string, e *E) bool {
+	t := p.trie.match(text)
+	if t == nil || ignoreTemplates {
+		return false
+	}
+	*e = p.structs[t.number]
+	p.trie.fill(t, unsafe.Pointer(e))
+	return true
 }
 
 // parseSlowly reads a line with the adapter's function, and learns its template if it can.
@@ -158,20 +166,22 @@ func (p *parser[E]) parseSlowly(text string, o *Object[E]) {
 	if o.Fields, o.Syntax = zero, syntaxOf(text); o.Syntax != Valid {
 		return
 	}
-	if p.hasRoom() && len(text) <= longestTemplate {
-		p.learn(strings.Clone(text), &o.Fields)
-	} else {
+	isLearned := p.hasRoom() && len(text) <= longestTemplate && p.learn(strings.Clone(text))
+	if !isLearned || !p.fitsTemplate(text, &o.Fields) {
 		p.read(text, &o.Fields)
 	}
 }
 
-// learn reads the copy of a line, since its template and its struct outlive the line.
-func (p *parser[E]) learn(text string, e *E) {
-	object := p.read(text, e)
-	if p.recorder.settle() && !RepeatsKey(object) && p.trie.insert(text, p.recorder.holes, len(p.structs)) {
-		p.structs = append(p.structs, *e)
-		p.trie.size += int(unsafe.Sizeof(*e)) + p.format.Holds
+// learn reads the copy of a line, since its template and its struct outlive the line. It reports whether the template is new.
+func (p *parser[E]) learn(text string) bool {
+	var e E
+	object := p.read(text, &e)
+	if !p.recorder.settle() || RepeatsKey(object) || !p.trie.insert(text, p.recorder.holes, len(p.structs)) {
+		return false
 	}
+	p.structs = append(p.structs, e)
+	p.trie.size += int(unsafe.Sizeof(e)) + p.format.Holds
+	return true
 }
 
 func (p *parser[E]) read(text string, e *E) gjson.Result {
