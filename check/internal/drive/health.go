@@ -1,8 +1,6 @@
 package drive
 
 import (
-	"time"
-
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/advice"
@@ -24,7 +22,7 @@ func (d *Driver) statusHealth() *health.Health {
 // ClusterHealth returns the health of a live trace after the lines so far, or nil if they show nothing of it.
 func (d *Driver) ClusterHealth() *health.Health {
 	if state := d.State(); state != nil {
-		return health.Join(state.Health.After(time.Since(d.live.clusterAt)), d.statusHealth())
+		return health.Join(state.Health.After(d.live.now().Sub(d.live.clusterAt)), d.statusHealth())
 	}
 	return d.statusHealth()
 }

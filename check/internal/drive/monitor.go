@@ -35,6 +35,7 @@ type Monitor struct {
 	clusterAfter uint64       // how many lines had been read then
 	clusterAt    time.Time    // when that was
 
+	now      func() time.Time
 	assessed time.Time // when the health was last shown to the publisher
 }
 
@@ -44,6 +45,8 @@ type Followed struct {
 	From  *State       // that it continues; nil for a new trace
 	Logs  Logs         // may be nil
 	Seen  *events.Seen // what the watchers have from other traces of the same lines; may be nil
+
+	Now func() time.Time // the clock by which the health ages; nil for the real one
 
 	mayEnd bool // see [events.Trace]
 }
@@ -85,7 +88,10 @@ func Follow(f Followed, o Options, watch func(Pass)) *Monitor {
 
 // monitor hands a driver to the watchers, as one whose findings are printed at once.
 func (d *Driver) monitor(f Followed, watch func(Pass)) *Monitor {
-	m := &Monitor{Report: d.Report, driver: d, logs: f.Logs}
+	m := &Monitor{Report: d.Report, driver: d, logs: f.Logs, now: f.Now}
+	if m.now == nil {
+		m.now = time.Now
+	}
 	d.live = m
 	from := f.From
 	if from == nil {
@@ -201,7 +207,7 @@ func (m *Monitor) Idle(s Status) {
 const assessEvery = 400 * time.Millisecond
 
 func (m *Monitor) publishHealth() {
-	now := time.Now()
+	now := m.now()
 	if now.Sub(m.assessed) < assessEvery {
 		return
 	}
@@ -270,7 +276,7 @@ func (d *Driver) State() *story.State {
 		return nil
 	}
 	if lines := d.Report.Lines.Read; lines != d.live.clusterAfter {
-		d.live.cluster, d.live.clusterAfter, d.live.clusterAt = d.story.StateSoFar(), lines, time.Now()
+		d.live.cluster, d.live.clusterAfter, d.live.clusterAt = d.story.StateSoFar(), lines, d.live.now()
 	}
 	return d.live.cluster
 }

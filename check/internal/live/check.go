@@ -34,6 +34,7 @@ type liveCheck struct {
 	traces []*liveTrace
 	seen   *events.Seen
 	now    time.Duration
+	clock  func() time.Time // see [drive.Followed]
 
 	announced map[string]bool // what was said of the traces so far
 

@@ -147,6 +147,7 @@ func newSimulation(t *testing.T, o drive.Options) *simulation {
 			s.drivers = slices.DeleteFunc(s.drivers, func(d *drive.Driver) bool { return d == p.Driver })
 		}})
 	}, true)
+	s.clock = func() time.Time { return time.Unix(0, 0).Add(s.now) }
 	return s
 }
 

@@ -52,7 +52,7 @@ func (t *liveTrace) isBehind() bool {
 // begin adds a trace, which may continue a saved one.
 func (c *liveCheck) begin(trace *drive.Trace, adapter *decode.Choice, from *drive.State, logs []*liveLog) *liveTrace {
 	t := &liveTrace{trace: trace, adapter: adapter, logs: logs, resuming: from != nil, began: c.now, behind: c.now, caughtUp: c.now}
-	t.Monitor = drive.Follow(drive.Followed{Trace: trace, From: from, Logs: t, Seen: c.seen}, c.Options, c.watch)
+	t.Monitor = drive.Follow(drive.Followed{Trace: trace, From: from, Logs: t, Seen: c.seen, Now: c.clock}, c.Options, c.watch)
 	t.passOnRoster()
 	c.traces = append(c.traces, t)
 	return t
