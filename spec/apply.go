@@ -175,6 +175,9 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 		if l, one := s.logs.one(); unplaced && one && a.Index <= l.End {
 			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
 		}
+		if t.Run == 0 && !m.quiet { // this line is the first to show an entry of that term
+			t = m.saw(a.Index, a.Term)
+		}
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})
 	}
 }

@@ -101,7 +101,10 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 		before = m.lastTerm(l)
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
-	if e.Term > s.term.Hi.N && !bootstraps && !m.announced() { // it may have entered that term without a line
+	after := &m.action.After
+	// A program may write its first entries in term 0.
+	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
+	if e.Term > s.term.Hi.N && !bootstraps && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
 		m.mayEnter(s)
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))

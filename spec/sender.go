@@ -19,6 +19,7 @@ func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
 		m.senderHasWon(s, sender, msg)
 		m.senderHasCounted(s, sender, msg)
 	}
+	m.senderHasPrev(s, sender, msg)
 	if m.quiet {
 		return
 	}
@@ -43,6 +44,25 @@ func (a *Action) firstOfLeadersTerm() uint64 {
 		}
 	}
 	return 0
+}
+
+// senderHasPrev checks the previous entry of a request against the log of its sender. A stale request is left alone, since its
+// sender may have built it after it had stepped down.
+func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
+	if msg.LogTerm == 0 || msg.Term < s.term.Lo.N {
+		return
+	}
+	own := m.branch(msg.Term, msg.LogIndex)
+	if term, _ := m.Lineage.Term(own); term == 0 || term == msg.LogTerm {
+		return
+	}
+	if b := m.broken(SendsOwnLog, sender); b != nil {
+		b.Message = sprintf("leader %s of term %d sent %s entries that follow %s; its own log has %s there",
+			m.Name(sender.id), msg.Term, m.Name(s.id), position(msg.LogIndex, msg.LogTerm), m.TipText(own))
+		m.BecauseLeader(b, msg.Term)
+		b.Allowed = "a request that follows " + m.TipText(own)
+		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
+	}
 }
 
 // senderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.

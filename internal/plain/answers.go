@@ -27,7 +27,7 @@ func (d *decoder) agree(x exchange, c spec.State) {
 	l, s := d.l, d.s
 	m := spec.Message{Type: x.request + 1, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: x.peer.id, Term: d.messageTerm(), Success: true}
 	if c.CurrentTerm < m.Term { // the line shows the state before the request
-		c = spec.State{Has: spec.HasTerm, CurrentTerm: m.Term}
+		c, d.judged = inTerm(m.Term), d.judged|c.Has
 	}
 	if m.Type == spec.RequestVoteResponse {
 		d.grant(m, c)

@@ -25,8 +25,9 @@ func (d *decoder) appends(c spec.State) {
 		d.step(spec.Observe, c)
 		return
 	}
-	if n := len(entries); n > 0 && c.LastIndex < entries[n-1].Index { // the line comes before the write
-		forget(&c, logEnd)
+	precedesWrite := len(entries) > 0 && c.LastIndex < entries[len(entries)-1].Index
+	if precedesWrite && (c.LastIndex >= s.commit || !l.isStated()) {
+		d.excuse(&c, logEnd)
 	}
 	stillLeads := c.Role == spec.UnknownRole && s.role == spec.Leader && c.CurrentTerm <= s.term
 	if isRequest || stillLeads || c.Role == spec.Leader {

@@ -141,9 +141,10 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	}
 	d.compacts()
 	mayBeOfVariables := l.isState() && l.event.OfSpec
-	if l.has(names.SnapshotIndex) && !mayBeOfVariables {
+	index := l.first(names.SnapshotIndex, names.Index)
+	if index == names.SnapshotIndex && !mayBeOfVariables || index == names.Index && l.isStated() {
 		a := d.add(spec.TakeSnapshot)
-		a.Index, a.Term = d.position(names.SnapshotIndex), l.number[names.SnapshotTerm]
+		a.Index, a.Term = d.position(index), l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
 	}
 }
 

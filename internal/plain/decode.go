@@ -55,6 +55,8 @@ type current struct {
 	s       *server
 	guesses []conventions.Guess // on which the next step rests
 
+	judged spec.StateFields // the variables that its steps have had, or that a habit explains
+
 	head    *spec.Action   // its first step
 	last    *spec.Action   // its last step so far; nil if it has none
 	spare   []*spec.Action // memory for the steps after the first
@@ -194,26 +196,29 @@ func (d *decoder) steps(name string) adapters.Outcome {
 		d.guess(d.eventIs(l.event))
 	}
 	first := d.last
+	d.judged = 0
 	d.learnNumbering()
 	d.beginElections()
 	d.followObserverRole()
 	d.takeNextTerm()
 	before, lastVote := d.s.term, max(d.s.voted, d.s.stood)
+	hasFollowed := d.s.voted > max(d.s.stood, d.s.led)
 	if l.event.IsMessage() {
 		d.message()
 	} else {
 		d.localStep()
 	}
 	d.keepOwnTerm(before)
-	d.keepOwnVote(lastVote)
 	d.testData()
-	switch {
-	case d.last != first:
-	case len(d.mistakes.List) > 0:
+	if d.last == first && len(d.mistakes.List) > 0 {
 		return notUnderstood
-	case l.isStated():
+	}
+	if l.isStated() {
+		d.keepOwnVote(lastVote)
 		d.keepOwnLog()
-	default: // the line was understood, and has changed nothing
+		d.keepLeadership(hasFollowed)
+	}
+	if d.last == first { // the line was understood, and has changed nothing
 		d.guesses = nil
 		d.add(spec.Observe)
 	}

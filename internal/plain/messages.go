@@ -77,7 +77,7 @@ func (d *decoder) stateBeside(x exchange) spec.State {
 		defaultTerm(&c, l.number[names.Term])
 	}
 	isVote := x.request == spec.RequestVoteRequest
-	if isVote || l.has(names.LeaderCommit) {
+	if isVote || l.has(names.LeaderCommit) || l.event.Sends && l.event.Response {
 		d.showsBareCommit(&c)
 	}
 	acceptsEntries := !isVote && !x.asks && x.result == spec.Holds

@@ -59,8 +59,10 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 		d.guesses = base
 	}
 	answersRead := l.event.Reads && l.has(names.Index) && l.result != spec.Fails
-	if d.c.WholeRun && answersRead {
-		d.add(spec.Read).Index = d.position(names.Index)
+	if answersRead {
+		c := d.state()
+		d.showsBareCommit(&c)
+		d.step(spec.Read, c).Index = d.position(names.Index)
 	}
 	d.testState()
 	d.testData()

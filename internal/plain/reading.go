@@ -3,7 +3,6 @@ package plain
 import (
 	"bytes"
 	"cmp"
-	"iter"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/names"
@@ -39,34 +38,25 @@ func (d *decoder) noteReading() {
 			*list = append(*list, text)
 		}
 	}
-	for path, k := range l.keys() {
-		if names.Simple(path) != names.Simple(k.String()) {
-			path += " = " + k.String()
+	addKey := func(path string, k names.Key) {
+		switch {
+		case path == "", k == names.Time, k.Holds() == names.Presence:
+		case names.Simple(path) == names.Simple(k.String()):
+			add(&g.Keys, path)
+		default:
+			add(&g.Keys, path+" = "+k.String())
 		}
-		add(&g.Keys, path)
+	}
+	for _, path := range l.titlePaths {
+		addKey(path, names.Action)
+	}
+	for k, path := range l.paths {
+		addKey(path, names.Key(k))
 	}
 	for _, path := range l.unread {
 		add(&g.Unread, path)
 	}
 }
-
-// keys yields the paths that were read, and what for.
-func (s *shape) keys() iter.Seq2[string, names.Key] {
-	return func(yield func(string, names.Key) bool) {
-		for _, path := range s.titlePaths {
-			if path != "" && !yield(path, names.Action) {
-				return
-			}
-		}
-		for k, path := range s.paths {
-			if path != "" && isWorthListing(names.Key(k)) && !yield(path, names.Key(k)) {
-				return
-			}
-		}
-	}
-}
-
-func isWorthListing(k names.Key) bool { return k != names.Time && k.Holds() != names.Presence }
 
 // refuseUnread reports the unknown keys of a line, if the trace has a "tracecheck" header.
 func (d *decoder) refuseUnread() {

@@ -75,9 +75,10 @@ func (r *reader) lacksPosition() bool {
 func (r *reader) readPairs(text string) {
 	for _, m := range pairs().FindAllStringSubmatch(text, -1) {
 		word, value, holds := m[1], m[3], names.KeyOf(m[1]).Holds()
-		beginsProse := holds == names.Name && m[2] != "=" && !digits().MatchString(value) // "vote: Candidate is behind"
-		hasNoEnd := holds == names.Anything || m[4] != ""                                 // a command may have spaces
-		if !beginsProse && !hasNoEnd {
+		beginsProse := holds == names.Name && m[2] != "=" && !digits().MatchString(value)   // "vote: Candidate is behind"
+		hasNoEnd := holds == names.Anything || m[4] != ""                                   // a command may have spaces
+		isOfPrintedValue := names.KeyOf(word) == names.Group && strings.Contains(text, "{") // only some lines would have it
+		if !beginsProse && !hasNoEnd && !isOfPrintedValue {
 			r.takeFromSentence(word, value, strings.Count(text, word+m[2]) > 1) // "term: 1, last log term: 0"
 		}
 	}

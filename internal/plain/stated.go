@@ -37,9 +37,7 @@ func (d *decoder) showsFormerTerm(k names.Key, current uint64) {
 		if d.use.showsStateBefore {
 			return
 		}
-		if !l.stated[k] {
-			d.guess(keyIs(keyInEvent(l.paths[k], l.title), k))
-		}
+		d.doubtKey(k)
 	}
 	d.step(spec.Observe, inTerm(l.number[k]))
 }
@@ -72,25 +70,70 @@ func (d *decoder) takeNextTerm() {
 // an earlier term, but not once its server has voted in this one. lastVote is the last term in which its earlier lines have shown that.
 func (d *decoder) keepOwnVote(lastVote uint64) {
 	l, s := d.l, d.s
-	if !l.has(names.Vote) || !l.isStated() || lastVote != s.term {
+	if !l.has(names.Vote) || lastVote != s.term {
 		return
 	}
 	c := inTerm(l.number[l.first(names.NewTerm, names.OwnTerm)])
 	d.showsVote(&c)
 	isNews := c.VotedFor != spec.Nil && c.VotedFor != s.vote
-	if isNews && c.CurrentTerm == s.term && !s.hasStopped {
+	if isNews && c.CurrentTerm == s.term {
 		d.step(spec.Observe, c)
 	}
 }
 
-// keepOwnLog adds the commit index and the end of the log on a documented or mapped line that has made no step.
+// keepOwnLog adds what a documented or mapped line shows of the log, the commit index and the state machine, if no step has had it.
 func (d *decoder) keepOwnLog() {
-	c := d.state()
-	if !d.l.event.IsMessage() {
+	l, c := d.l, d.state()
+	if !l.event.IsMessage() {
 		d.showsBareCommit(&c)
 	}
-	forget(&c, spec.HasTerm|spec.HasRole|spec.HasVote)
-	d.step(spec.Observe, c)
+	if c.CurrentTerm != d.s.term { // see [decoder.keepOwnTerm]
+		forget(&c, spec.HasTerm)
+	}
+	forget(&c, spec.HasRole|spec.HasVote|d.judged&^spec.HasTerm)
+	// lastApplied may run ahead of the lines of the applied entries, but not of the commit index beside it.
+	if commit := l.first(names.NewCommit, names.Commit); commit != names.NoKey && l.number[names.Applied] > l.number[commit] {
+		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, d.position(names.Applied)
+		setCommit(&c, d.position(commit))
+	}
+	if c.Has&^spec.HasTerm != 0 || l.has(names.Log) && d.judged&spec.HasLastIndex == 0 {
+		d.step(spec.Observe, c)
+	}
+}
+
+// keepLeadership adds the leader that a documented or mapped line names, if no step has had it. A line in the middle of a step may still
+// name an earlier leader, or call its server one. So it counts only for a server that has not led before, and is only likely.
+// hasFollowed says that the server's last vote was for another.
+func (d *decoder) keepLeadership(hasFollowed bool) {
+	l, s := d.l, d.s
+	if d.leaderOf(s.term) == nil || l.number[l.first(names.NewTerm, names.OwnTerm)] != s.term {
+		return
+	}
+	if l.role == spec.Leader && hasFollowed {
+		d.doubtKey(l.first(names.NewRole, names.Role))
+		d.step(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term, Role: spec.Leader})
+	}
+	if l.event.IsMessage() {
+		return
+	}
+	named := d.c.serverOf(d.c.Find(d.resolve(l.text(names.Leader))))
+	if d.shared().acting.Has(named.id) && named.led == 0 && named.stood != s.term {
+		d.doubtKey(names.Leader)
+		d.add(spec.Receive).Message = spec.Message{Type: spec.HeartbeatRequest, Has: spec.MsgTerm, From: named.id, To: s.id, Term: s.term}
+	}
+}
+
+// excuse removes some variables from a state, because a habit of logging explains their values.
+func (d *decoder) excuse(c *spec.State, fields spec.StateFields) {
+	forget(c, fields)
+	d.judged |= fields
+}
+
+// doubtKey makes the further steps of the line likely, until a mapping says that the event has some key as we read it.
+func (d *decoder) doubtKey(k names.Key) {
+	if l := d.l; !l.stated[k] {
+		d.guess(keyIs(keyInEvent(l.paths[k], l.title), k))
+	}
 }
 
 func inTerm(term uint64) spec.State { return spec.State{Has: spec.HasTerm, CurrentTerm: term} }

@@ -217,7 +217,7 @@ func (d *decoder) doubtState(c spec.State) {
 // remember gives a step its state, and notes that as the last one of the server.
 func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
-	a.After = c
+	a.After, d.judged = c, d.judged|c.Has
 	entersTerm := s.changesTerm(c)
 	changesRole := has(c, spec.HasRole) && c.Role != s.role
 	if entersTerm || changesRole || has(c, spec.HasRole) && a.Guesses == nil {
@@ -278,7 +278,7 @@ func (d *decoder) observe(c spec.State) {
 		return
 	}
 	if !l.isState() && !l.isStated() || l.event.Step == names.Persist { // it may be in the middle of a step
-		forget(&c, spec.HasRole|spec.HasVote|spec.HasCommit)
+		forget(&c, spec.HasRole|spec.HasVote)
 		if c.CurrentTerm > s.term {
 			return
 		}

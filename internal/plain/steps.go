@@ -33,9 +33,7 @@ func (d *decoder) localStep() {
 	}
 	switch step {
 	case names.Stop:
-		own := d.state()
-		d.step(spec.Stop, spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm})
-		s.hasStopped = true
+		d.stops(c)
 	case names.Restart, names.Recover:
 		d.starts(c)
 	case names.Timeout:
@@ -77,7 +75,7 @@ func (d *decoder) acknowledges(c spec.State) {
 		return
 	}
 	a := d.step(spec.Acknowledge, c)
-	a.Index = d.position(names.Index)
+	a.Index, a.Term = d.position(names.Index), l.number[names.EntryTerm]
 	if acks == "1" {
 		a.Flags |= spec.Tentative
 	}
@@ -110,6 +108,19 @@ func (d *decoder) followObserverRole() {
 	}
 }
 
+// stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
+func (d *decoder) stops(c spec.State) {
+	if !d.l.isStated() || d.l.isZero(names.Term) {
+		own := d.state()
+		c = spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm}
+	}
+	if c.CommitIndex == 0 {
+		d.excuse(&c, spec.HasCommit)
+	}
+	d.step(spec.Stop, c)
+	d.s.hasStopped = true
+}
+
 // starts reads a line that may say that its server has started.
 func (d *decoder) starts(c spec.State) {
 	l := d.l
@@ -119,6 +130,7 @@ func (d *decoder) starts(c spec.State) {
 	case c.Role == spec.Leader && d.c.WholeRun && l.isStated(): // the rules reject that
 		d.restart(c)
 	case c.Role > spec.Follower: // the line shows the state before the crash
+		d.judged = c.Has
 		d.restart(spec.State{})
 	case isLikely:
 		d.mayRestart(c)
@@ -143,7 +155,9 @@ func (d *decoder) mayRestart(c spec.State) {
 
 func (d *decoder) restart(c spec.State) {
 	l, s := d.l, d.s
-	if c.CommitIndex != 0 && !d.holds(conventions.EveryMessage) { // it may be a guess of the program's
+	shown := c
+	mayBeOfProgram := c.CommitIndex != 0 && !l.isStated() // it may log what it hopes to commit, such as the end of its log
+	if mayBeOfProgram {
 		forget(&c, spec.HasCommit)
 	}
 	lacksEntries := l.has(names.Count) && l.number[names.Count] < s.commit
@@ -155,6 +169,10 @@ func (d *decoder) restart(c spec.State) {
 	d.step(spec.Restart, c)
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
 	s.hasStopped, s.inherited = false, 0
+	if mayBeOfProgram {
+		d.doubtKey(l.first(names.NewCommit, names.Commit))
+		d.step(spec.Observe, shown)
+	}
 }
 
 // becomesLeader reads a line about a new leader, which need not be its own server.

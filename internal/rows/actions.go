@@ -179,7 +179,8 @@ func mayChangeLog(a *spec.Action) {
 
 func (t *translation) truncates() {
 	a := t.add(spec.Observe, t.state())
-	if first := t.number[fromIndex]; first > 0 {
+	endsEarlier := a.After.Has&spec.HasLastIndex != 0 && a.After.LastIndex < t.number[fromIndex]
+	if first := t.number[fromIndex]; first > 0 && !endsEarlier {
 		a.After.Has = a.After.Has&^spec.HasLastTerm | spec.HasLastIndex
 		a.After.LastIndex, a.After.LastTerm = first-1, 0
 	}
