@@ -13,39 +13,45 @@ type majority struct {
 	term   uint64
 	index  uint64 // that the leader commits; 0 for an election
 
+	isReached     bool // the count has come to that line
 	voters        int
-	early, late   spec.Set // the other servers whose support a line shows before that line, and only after it
+	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
 	votedForOther spec.Set
 }
 
-// follow notes the commit index of each step, since a finding does not say which index it is about.
-func (m *majority) follow(a *spec.Action, _ *spec.Group) {
-	if a.Ref != m.at {
-		m.at, m.index = a.Ref, 0
+// commits has the highest index that each line calls committed, since a finding does not say which index it is about.
+type commits map[spec.Ref]uint64
+
+func (c commits) follow(a *spec.Action, _ *spec.Group) {
+	if index := max(a.After.CommitIndex, a.Index, a.Message.Commit); index > c[a.Ref] {
+		c[a.Ref] = index
 	}
-	m.index = max(m.index, a.After.CommitIndex, a.Index)
 }
 
-// isWhatFails reports whether a finding on the last line that was followed is about a majority. If so, m becomes that one.
-func (m *majority) isWhatFails(f *report.Finding) bool {
-	m.leader, m.term = f.Server, f.Term
-	if f.Rule == spec.ElectionQuorum {
-		m.index = 0
-		return true
+// lacking returns the first finding about a majority, and that majority. Both are nil if there is none.
+func (c commits) lacking(findings []*report.Finding) (*report.Finding, *majority) {
+	for _, f := range findings {
+		switch {
+		case f.Rule == spec.ElectionQuorum:
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
+		case f.Rule == spec.CommitQuorum && c[f.Ref] != 0:
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref]}
+		}
 	}
-	return f.Rule == spec.CommitQuorum && m.index != 0
+	return nil, nil
 }
 
 // count takes each step of the trace.
 func (m *majority) count(a *spec.Action, g *spec.Group) {
 	m.voters = g.ConfigOf(g.Voters).Quorums[0].Len()
+	m.isReached = m.isReached || a.Ref == m.at
 	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || a.Kind == spec.Timeout && a.Server != m.leader
 	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
 		m.votedForOther.Add(a.Server)
 	}
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
-	case a.Ref <= m.at:
+	case !m.isReached:
 		m.early.Add(s)
 	default:
 		m.late.Add(s)
@@ -73,13 +79,19 @@ func (m *majority) supporter(a *spec.Action) spec.ID {
 	return spec.Nil
 }
 
-// evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation.
-func (m *majority) evidence() string {
+// comesLate is the evidence that needs the true order of the servers' lines.
+const comesLate = "the rest of that majority comes only on later lines"
+
+// evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
+// to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
+func (m *majority) evidence(hasGaps bool) string {
+	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
+	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
-	case m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters:
-		return "the rest of that majority comes only on later lines"
 	case m.votedForOther.Len() > 0 && 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
+	case isLate && !(hasGaps && silentSuffice):
+		return comesLate
 	}
 	return ""
 }

@@ -3,6 +3,7 @@ package check
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -28,6 +29,8 @@ const (
 	shortestRun  = 60     // in steps; a shorter trace is more likely an excerpt, or written by hand
 	rereadSteps  = 50_000 // only so many are read again, so that a long trace does not take twice the time
 	rereadOthers = 20_000 // likewise for the other lines
+
+	rereadFindings = 5 // a server may log the effects of a request before the request, so the first finding need not be the cause
 )
 
 // mayBeWholeRun reports whether a trace of plain events has what a whole run needs, and was not checked as one.
@@ -38,8 +41,7 @@ func mayBeWholeRun(r *report.Report) bool {
 	g := r.Groups.List[0]
 	hasMajorities := g.Conventions.Holds(conventions.Votes) && g.Conventions.Holds(conventions.FixedVoters)
 	namesEachOnce := spec.CountServers(r.Groups.List) == g.Servers() // no peer goes by its address
-	isLongRun := r.Summary.Actions >= shortestRun && !g.Conventions.Denies(conventions.InOrder)
-	return hasMajorities && namesEachOnce && isLongRun && !g.WholeRun
+	return hasMajorities && namesEachOnce && !g.Conventions.Denies(conventions.InOrder) && !g.WholeRun
 }
 
 // doubtPass checks a trace that passes as a whole run, and withdraws the pass if its lines speak against a majority.
@@ -60,39 +62,46 @@ func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines 
 		}
 		flags += " --voters " + strings.Join(slices.Sorted(slices.Values(o.Voters)), ",")
 	}
-	o.WholeRun, o.Once, o.Live = true, true, false
-	var needed majority
-	findings := j.reread(ctx, o, needed.follow)
-	first := slices.IndexFunc(findings, func(f *report.Finding) bool { return !f.Rule.Quality() })
-	if first < 0 {
+	o.WholeRun, o.Once, o.Live = true, false, false
+	committed := commits{}
+	findings := j.reread(ctx, o, rereadFindings, committed.follow)
+	if len(findings) == 0 {
 		return
 	}
-	f := findings[first]
-	if needed.isWhatFails(f) && !g.Apart { // only clocks order the lines of several files
-		o.Once = false
-		j.reread(ctx, o, needed.count)
+	f, evidence := findings[0], ""
+	if lacks, needed := committed.lacking(findings); lacks != nil {
+		j.reread(ctx, o, math.MaxInt, needed.count)
+		f, evidence = lacks, needed.evidence(lacks != f || s.Actions < shortestRun)
 	}
 	s.Notes = slices.DeleteFunc(s.Notes, func(n replay.Note) bool { return strings.Contains(n.Text, "add --whole-run") })
-	evidence := needed.evidence()
-	if evidence == "" {
+	switch {
+	case evidence == "":
 		s.Notes = append(s.Notes, replay.Note{Topic: "gaps", Text: fmt.Sprintf(
 			"some steps seem to have no line, so no majority was checked; if each had one, %s would break %s: %s", f.Pos, f.Rule.ID, f.Message)})
-		return
+	case evidence == comesLate && g.Apart && !g.Conventions.Holds(conventions.InOrder):
+		s.Notes = append(s.Notes, replay.Note{Topic: "gaps", Text: fmt.Sprintf(
+			"only clocks order these files, so no majority was checked; by those clocks, %s breaks %s: %s; %s; if the servers share a clock, "+
+				"let them write to one file, or put this line into a mapping: conventions: {inOrder: true}", f.Pos, f.Rule.ID, f.Message, evidence)})
+	default:
+		s.Doubt.Ref = f.Ref
+		s.Doubt.Why = fmt.Sprintf("this breaks %s unless lines are missing or late: %s; %s; if none are, add %s", f.Rule.ID, f.Message, evidence, flags)
+		lines.Left.Add(assume.Unchecked, s.Doubt.Why)
 	}
-	s.Doubt.Ref = f.Ref
-	s.Doubt.Why = fmt.Sprintf("this breaks %s unless lines are missing or late: %s; %s; if none are, add %s", f.Rule.ID, f.Message, evidence, flags)
-	lines.Left.Add(assume.Unchecked, s.Doubt.Why)
 }
 
-// reread checks the beginning of the trace again, shows each of its steps to see, and returns the findings.
-func (j *Job) reread(ctx context.Context, o Options, see func(*spec.Action, *spec.Group)) []*report.Finding {
+// reread checks the beginning of the trace again, shows each of its steps to see, and returns the findings about Raft.
+// It stops once it has some number of findings.
+func (j *Job) reread(ctx context.Context, o Options, enough int, see func(*spec.Action, *spec.Group)) []*report.Finding {
 	t, err := j.Open(os.Stdin, o.Adapter)
 	if err != nil {
 		return nil
 	}
 	defer t.Close()
 	d, steps := NewDriver(t, o), 0
-	d.Stop = func() bool { return ctx.Err() != nil || steps > rereadSteps || d.Report.Lines.Ignored > rereadOthers }
+	d.Stop = func() bool {
+		isFar := steps > rereadSteps || d.Report.Lines.Ignored > rereadOthers
+		return ctx.Err() != nil || isFar || len(d.Report.Findings) >= enough
+	}
 	d.Acts = func(a *spec.Action, g *spec.Group, _ int64) {
 		steps++
 		see(a, g)
@@ -101,5 +110,5 @@ func (j *Job) reread(ctx context.Context, o Options, see func(*spec.Action, *spe
 	if d.Run() != nil {
 		return nil
 	}
-	return d.Report.Findings
+	return slices.DeleteFunc(d.Report.Findings, func(f *report.Finding) bool { return f.Rule.Quality() })
 }

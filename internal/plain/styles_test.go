@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -233,6 +234,23 @@ func TestLegalRunsConformInEachStyle(t *testing.T) {
 	}
 }
 
+// TestLegalRunsWithoutSomeLines: whichever lines are missing, a legal run is not accused.
+func TestLegalRunsWithoutSomeLines(t *testing.T) {
+	seeds := uint64(40)
+	if testing.Short() {
+		seeds = 3
+	}
+	for seed := range seeds {
+		random := rand.New(rand.NewPCG(seed, 0))
+		steps := slices.DeleteFunc(draw(seed, 400, ""), func(step) bool { return random.Uint64N(2+seed%10) == 0 })
+		for _, style := range styles {
+			r := judge(t, write(steps, style.line, true), check.Options{})
+			_, detail := outcome(r)
+			require.NotEqual(t, replay.Violation, r.Summary.Verdict, "seed %d, %s: %s", seed, style.name, detail)
+		}
+	}
+}
+
 // TestNativeWholeRuns has what plain events lack: snapshots, pre-votes and changes of the voters.
 func TestNativeWholeRuns(t *testing.T) {
 	for seed := range uint64(20) {
@@ -269,6 +287,31 @@ func TestUndeclaredRun(t *testing.T) {
 		require.Contains(t, s.Doubt.Why, c.evidence, name)
 		require.NotContains(t, fmt.Sprint(s.Notes), "add --whole-run", name)
 		require.Equal(t, replay.Violation, judge(t, run+c.then, check.Options{WholeRun: true}).Summary.Verdict, name)
+	}
+}
+
+// TestRequestVouchesForItself: a leader announces a commit with the first copy of an entry, and only the handlers have lines. An
+// earlier copy may lack its line, so that is a violation only in a whole run. But the lines speak against it, however few they are.
+func TestRequestVouchesForItself(t *testing.T) {
+	const vote = `{"node_id":"%s","event":"handle_request_vote","current_term":1,"term":1,"candidate_id":"n1","vote_granted":true}` + "\n"
+	const apply = `{"node_id":"%s","event":"apply","current_term":1,"index":1,"command":"x"}` + "\n"
+	const accept = `{"node_id":"%s","event":"handle_append_entries","current_term":1,"term":1,"leader_id":"n1","prev_log_index":0,` +
+		`"prev_log_term":0,"entries":[{"term":1,"command":"x"}],"leader_commit":%d,"success":true}` + "\n"
+	votes := fmt.Sprintf(vote+vote, "n2", "n3")
+	for _, c := range []struct {
+		lines   string
+		isLegal bool
+	}{
+		{fmt.Sprintf(accept+accept, "n2", 0, "n3", 1), true},
+		{fmt.Sprintf(accept+accept, "n2", 1, "n3", 1), false},
+		{fmt.Sprintf(apply+accept+apply+accept, "n2", "n2", 1, "n3", "n3", 1), false},
+	} {
+		path := filepath.Join(t.TempDir(), "trace.ndjson")
+		require.NoError(t, os.WriteFile(path, []byte(votes+c.lines), 0o600))
+		s := checkRun(t, path, check.Options{}).Summary
+		require.Equal(t, c.isLegal, s.Verdict == replay.Conforms, c.lines)
+		require.Equal(t, c.isLegal, !strings.Contains(s.Doubt.Why, "this breaks C01"), s.Doubt.Why)
+		require.Equal(t, c.isLegal, checkRun(t, path, wholeRun).Summary.Verdict != replay.Violation, c.lines)
 	}
 }
 
