@@ -44,6 +44,9 @@ func (t *trial) noteDeclarations(s *Summary) {
 	if at := t.lines.answers.forged; at != 0 && s.Doubt.Ref == 0 {
 		s.Doubt.Ref, s.Doubt.Why = at, "an answer arrives that nobody has sent in that form"
 	}
+	if g.Apart && g.Implied != 0 && !g.Counted {
+		t.noteOrder(s)
+	}
 	const both = spec.ShowsSends | spec.ShowsReceives
 	showsEverything := g.Shows&both == both && g.Complete
 	mayBeWholeRun := !g.WholeRun && !showsEverything && g.Profile.BootstrapTerm == 0
@@ -55,8 +58,6 @@ func (t *trial) noteDeclarations(s *Summary) {
 		if s.Doubt.Ref == 0 {
 			s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "majorities cannot be checked without the voters; add"+votersFlag(g)
 		}
-	case g.WholeRun && g.Implied != 0 && g.Apart && len(t.found) > 0:
-		s.note("order", "the order of several files is a guess, and may explain an inconclusive finding; let all servers write to one file")
 	case !mayBeWholeRun || t.accused == certain:
 	case g.Conventions.Denies(conventions.InOrder):
 		s.note("more", "the lines are not in the order of their times, so no majority was checked; pass one file for each server, or sort the lines")
@@ -65,6 +66,16 @@ func (t *trial) noteDeclarations(s *Summary) {
 	default:
 		s.note("more", "if the cluster starts empty and every step has a line, add --whole-run"+votersFlag(g)+
 			": it checks each majority, vote and change of a log, and no missing line can explain a finding")
+	}
+}
+
+// noteOrder says what one file might decide, where a program has written one for each server.
+func (t *trial) noteOrder(s *Summary) {
+	switch hasFindings := len(t.found) > 0; {
+	case hasFindings && (t.group.WholeRun || t.accused == ifComplete):
+		s.note("order", "only clocks order these files, which may explain an inconclusive finding; let all servers write to one file")
+	case !hasFindings && t.group.Conventions.Holds(conventions.VoteReceipts):
+		s.note("order", "only clocks order these files, so a voter's term was not compared with the time at which its vote arrived; one file would show that")
 	}
 }
 

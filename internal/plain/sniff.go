@@ -46,6 +46,17 @@ func sniff(lines [][]byte) (score int) {
 	return score
 }
 
+// MayBeEvents reports whether some lines, which show too little to be detected, would be read beside those of another server. One
+// of them must be a step, and none may have our own format.
+func MayBeEvents(lines [][]byte) bool {
+	d := newDecoder(nil, Mapping{}, unmapped())
+	isOurs := func(text []byte) bool {
+		return gjson.GetBytes(text, "tracecheck").Exists() || isNative(gjson.ParseBytes(text))
+	}
+	isStep := func(text []byte) bool { return d.isStep(string(text)) }
+	return !slices.ContainsFunc(lines, isOurs) && slices.ContainsFunc(lines, isStep)
+}
+
 // scoreOfHeader leaves a trace with our header to the native adapter, unless it has Kafka's words.
 func scoreOfHeader(header gjson.Result) int {
 	if header.Get("profile").Str == "kraft" || header.Get("profile.name").Str == "kraft" {

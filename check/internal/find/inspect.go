@@ -8,6 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/history"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
@@ -16,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+	"github.com/tracecheck/tracecheck/internal/plain"
 )
 
 // file is an input, and what its inspection has shown.
@@ -37,6 +39,7 @@ type file struct {
 	is           structure.Found // zero if the options ask only for logs
 	adapter      *decode.Choice  // reads it as one log; nil if none does
 	unrecognised bool            // it was read to its end, and no adapter recognises a line
+	mayBeEvents  bool            // its lines may be plain events that show too little to be detected
 
 	parts    []*ingest.Part                  // the logs in it that may be those of servers; none if it is read as it is
 	adapters map[*ingest.Part]*decode.Choice // of the parts; nil for one that no adapter recognises
@@ -117,7 +120,10 @@ func (o *Options) inspectLines(f *file, src *ingest.Source) {
 	batched := src.Form() == "" && inBatches(src.Head(decode.SniffLines))
 	f.blank = o.Adapter == nil && isBlank(src.Head(decode.SniffLines))
 	var before preamble
+	const few = 8 // reading a line of a new kind is slow, and most files are something else
+	mayBeEvents := o.Adapter == nil && !o.Separate && plain.MayBeEvents(src.Head(few))
 	f.adapter, before = recognise(src, o.Adapter)
+	f.mayBeEvents = mayBeEvents && (f.adapter == nil || f.adapter.Name == native.Adapter.Name)
 	if batched && f.adapter != nil && o.Adapter == nil && decode.TraitsOf(f.adapter).Ordinary { // it would read one record of each line
 		f.err = decode.AsUnknown(fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path))
 		return

@@ -13,6 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/plain"
 )
 
 // mostHeads is how many bytes the first lines of all logs may take in memory.
@@ -77,6 +78,7 @@ func (o *Options) logsOf(files []file) (logs []*roster.Log, fileOf map[*roster.L
 		o.digests = new(atomic.Int64)
 		o.digests.Store(mostDigested)
 	}
+	adoptSparseEvents(files)
 	guessed := o.adaptersOfNeighbours(files)
 	for i := range files {
 		f := &files[i]
@@ -99,6 +101,20 @@ func (o *Options) logsOf(files []file) (logs []*roster.Log, fileOf map[*roster.L
 		o.progress("sorting out", i+1, len(files))
 	}
 	return logs, fileOf
+}
+
+// adoptSparseEvents has the file of a server that logs little, such as a follower, read as the plain events of its peers are.
+func adoptSparseEvents(files []file) {
+	peers := slices.DeleteFunc(slices.Clone(files), func(f file) bool { return f.adapter == nil || f.adapter.Name != plain.Name })
+	for i := range files {
+		f := &files[i]
+		if !f.mayBeEvents {
+			continue
+		}
+		if k := slices.IndexFunc(peers, func(peer file) bool { return logname.ArePeers(peer.Path, f.Path) }); k >= 0 {
+			f.adapter, f.unrecognised = peers[k].adapter, false
+		}
+	}
 }
 
 // adaptersOfNeighbours returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it

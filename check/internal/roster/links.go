@@ -76,7 +76,8 @@ func linked(servers []*Server, shared bool) [][]*Server {
 	return p.sets(servers)
 }
 
-// linkPlainEvents links the files of plain events in one folder, whose lines need not name any other server.
+// linkPlainEvents links the files of plain events, whose lines need not name any other server. They must lie in one folder, or each in
+// the folder of its server.
 func linkPlainEvents(servers []*Server, p partition) {
 	last := map[string]int{}
 	for i, s := range servers {
@@ -84,11 +85,20 @@ func linkPlainEvents(servers []*Server, p partition) {
 			continue
 		}
 		folder := filepath.Dir(s.path())
+		if s.isNamedLike(filepath.Base(folder)) {
+			folder = filepath.Dir(folder)
+		}
 		if other, ok := last[folder]; ok {
 			p.join(i, other)
 		}
 		last[folder] = i
 	}
+}
+
+// isNamedLike reports whether the lines of a server give it some name, apart from dashes, underscores and letter case.
+func (s *Server) isNamedLike(name string) bool {
+	bare := strings.NewReplacer("-", "", "_", "").Replace
+	return slices.ContainsFunc(s.sum.raftNames(), func(own string) bool { return strings.EqualFold(bare(own), bare(name)) })
 }
 
 // linkByFileNames links a log without a single step, which nothing else links, to one that is named like it and covers the same time.
