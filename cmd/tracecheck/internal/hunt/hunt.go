@@ -127,11 +127,16 @@ func (h *hunt) perform(ctx context.Context) (*Outcome, error) {
 	if h.script != nil {
 		return h.regress(ctx)
 	}
-	first := h.play(ctx, plan{folder: h.Folder, nodes: cmp.Or(h.Nodes, script.MinNodes), seed: h.Seed, drive: (*run).explore})
+	first := h.playFirst(ctx)
 	if first.virtual && first.err == nil {
 		return h.search(ctx, first)
 	}
 	return h.conclude(ctx, first, first.tally, first.lessons)
+}
+
+// playFirst plays the run with which a search begins. On the real clock it is the only one.
+func (h *hunt) playFirst(ctx context.Context) *run {
+	return h.play(ctx, plan{folder: h.Folder, nodes: cmp.Or(h.Nodes, script.MinNodes), seed: h.Seed, drive: (*run).explore})
 }
 
 // abort is for a process that is about to exit. It does not wait for the servers.

@@ -48,9 +48,18 @@ func (r *run) weight() int {
 	return -slices.Index(ranks, true)
 }
 
-// search goes on after the first run, until the time is over or something is found.
+// search goes on after the first run, and concludes the hunt.
 func (h *hunt) search(ctx context.Context, first *run) (*Outcome, error) {
-	best, total, learnt := first, first.tally, first.lessons
+	best, total, learnt := h.find(ctx, first)
+	if !best.canShrink() {
+		return h.conclude(ctx, best, total, learnt)
+	}
+	return h.present(ctx, best, total, learnt)
+}
+
+// find plays further runs until the time is over or something is found. It returns the one that the user most needs to see.
+func (h *hunt) find(ctx context.Context, first *run) (best *run, total tally, learnt lessons) {
+	best, total, learnt = first, first.tally, first.lessons
 	if !first.proved && first.timeout > 0 && first.finding != unfinishedRun {
 		inTime, cancel := context.WithDeadline(ctx, h.began.Add(first.length))
 		defer cancel()
@@ -71,10 +80,7 @@ func (h *hunt) search(ctx context.Context, first *run) (*Outcome, error) {
 			}
 		}
 	}
-	if !best.canShrink() {
-		return h.conclude(ctx, best, total, learnt)
-	}
-	return h.present(ctx, best, total, learnt)
+	return best, total, learnt
 }
 
 // playMany plays the runs from some number on, on all cores, until ctx is done. It yields those that have come to their end.
