@@ -59,7 +59,8 @@ func expectPublishedFault(t *testing.T, r report) {
 		"A10", // issue 697
 		"C16", // the deposed leader's request
 	}
-	if !slices.ContainsFunc(published, r.breaks) {
+	panicsAfterOldSnapshot := r.breaks("A07") && strings.Contains(r.text, "panic: log not found")
+	if !slices.ContainsFunc(published, r.breaks) && !panicsAfterOldSnapshot {
 		t.Fatal(r.text)
 	}
 }

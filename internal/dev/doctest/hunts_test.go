@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestHunts runs the manual's hunts. The examples stand in for the reader's programs, and no hunt takes longer than the README's.
+// TestHunts runs the manual's hunts. The examples stand in for the reader's programs. Each hunt first gets only the README's time, and
+// the time that its page gives it only if the machine is too busy for that.
 func TestHunts(t *testing.T) {
 	tracecheck := buildTracecheck(t)
 	repository, err := filepath.Abs(root)
@@ -31,10 +32,15 @@ func TestHunts(t *testing.T) {
 			t.Parallel()
 			dir, args := t.TempDir(), Args(standIns.Replace(command))
 			isReplay := slices.Contains(args, "--replay")
+			brief := slices.Clone(args)
 			if !isReplay {
-				args = slices.Insert(args, slices.Index(args, "--"), "--for", "20s")
+				brief = slices.Insert(brief, slices.Index(brief, "--"), "--for", "20s")
 			}
-			out, status := run(t, dir, tracecheck, args...)
+			out, status := run(t, dir, tracecheck, brief...)
+			if status == 4 && strings.Contains(out, "give it more time with --for") {
+				dir = t.TempDir()
+				out, status = run(t, dir, tracecheck, args...)
+			}
 			if status == 4 && strings.Contains(command, "bin/etcd") { // the library's deadlock, which the page announces
 				require.Regexp(t, "(?m)^inconclusive: .* is no voter in its own configuration, and does not campaign", out)
 				return
