@@ -135,7 +135,7 @@ func (d *decoder) compacts() {
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
 func (d *decoder) takesSnapshot(c spec.State) {
 	l := d.l
-	if l.isState() && !l.hasAny(names.Index, names.SnapshotIndex) { // a snapshot of the variables
+	if l.isState() && l.number[l.first(names.SnapshotIndex, names.Index)] == 0 { // a snapshot of the variables
 		d.observe(c)
 		return
 	}
