@@ -43,7 +43,8 @@ func (f *fall) shows(n uint64) {
 
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
-	if !m.Group.Profile.CommitMayFall || m.impliesMessages() && s.leads() && !s.answeredLate() {
+	countsOnce := m.impliesMessages() && !s.answeredLate() && (s.leads() || m.commitsAsLeader(s))
+	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
 	countedAgain := m.mayCountAgain(s) && n >= max(m.firstOwn(s), 1) // a count always ends at an entry of its own term

@@ -22,13 +22,23 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
 	hasRunOn := m.reading == NothingMissing || m.logs(conventions.Restarts)
 	// A restart ends a leadership.
-	stillLeads := a.After.Role == Leader && m.inOwnTerm(s) && highest.By.Ref > s.term.Lo.By.Ref
+	actsAsLeader := a.After.Role == Leader && m.inOwnTerm(s) || m.commitsAsLeader(s)
+	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref
 	commitFalls := a.After.Has&HasCommit != 0 && a.After.CommitIndex < highest.N
 	goesBack := losesEntries || commitFalls
 	if hasRunOn && losesEntries || stillLeads && goesBack {
 		s.commit.Lo, s.highestCommit = highest, Bound{}
 		s.commit.upTo(highest.N, highest.By)
 	}
+}
+
+// commitsAsLeader reports whether a line without a role has a commit in a term that s leads. Only a restart could have ended that
+// leadership and changed its commit index, so restarts must have lines.
+func (m *Machine) commitsAsLeader(s *server) bool {
+	a := m.action
+	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.Index == 0 && a.After.Role == UnknownRole
+	restartsAreShown := m.reading == NothingMissing && m.logs(conventions.Restarts)
+	return showsCommitIndex && restartsAreShown && m.inOwnTerm(s)
 }
 
 // keepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
