@@ -54,6 +54,14 @@ func (d *decoder) trace() rows.Trace {
 	return rows.Trace{Table: d.mapping.steps, Groups: d.groups, Profile: d.mapping.profile, Shows: d.mapping.shows}
 }
 
+// OtherName returns the name that the key servers gives to a server beside rows, or "".
+func (d *decoder) OtherName(server string) string {
+	if d.mapping.steps == nil {
+		return ""
+	}
+	return d.mapping.steps.OtherName(server)
+}
+
 // readStep reads a line by the rows. It returns false if none fits.
 func (d *decoder) readStep(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, isRead bool) {
 	d.trace().Begin()

@@ -25,6 +25,7 @@ import (
 //
 //	steps                                  the actions of each line
 //	check [whole-run] [complete] [notes]   the first line of the summary, the findings, and the notes. One log is also piped
+//	check ungrouped                        the same, but nobody says that several logs are one cluster
 func TestRows(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var source []byte
@@ -73,7 +74,7 @@ func verdictOf(t *testing.T, td *datadriven.TestData, m *mapping.Mapping, logs [
 	if o.WholeRun {
 		o.Voters = []string{"a", "b", "c"}
 	}
-	if len(logs) > 1 {
+	if len(logs) > 1 && !td.HasArg("ungrouped") {
 		o.Clusters = map[string]string{dir: "test"}
 	}
 	reports, err := check.Files([]string{dir}, o)

@@ -73,8 +73,11 @@ func (t *Table) serverNamed(name string) string {
 	if slices.Contains(t.none, name) {
 		return ""
 	}
-	return cmp.Or(t.servers[name], name)
+	return cmp.Or(t.OtherName(name), name)
 }
+
+// OtherName returns the name that the mapping gives to a server, or "".
+func (t *Table) OtherName(server string) string { return t.servers[server] }
 
 // takeNumber reads an integer. -1 is the end of an empty log, and its term, however the log counts.
 func (v *values) takeNumber(t *Table, c capture) bool {

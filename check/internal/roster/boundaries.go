@@ -57,7 +57,7 @@ var prompt = lazy.MustCompile(`^(?:\$|\[?[\w.-]+@[\w.-]+[^$#%]*[$#%]) \S`)
 func newBoundarySearch(adapter *decode.Choice, head [][]byte, byWriters bool) *boundarySearch {
 	s := &boundarySearch{}
 	if byWriters {
-		survey := newSurvey(adapter, head)
+		survey := newSurvey(adapter, "", head)
 		s.survey = &survey
 	}
 	return s

@@ -62,11 +62,20 @@ func Read(in ingest.File, part *ingest.Part, adapter *decode.Choice) *Log {
 // Follow begins the survey of a live log, which has a prefix if it comes through a pipe with others. head has its first
 // lines, and kept returns all so far, or nil if some are gone. Show it each line with [Log.See].
 func Follow(name, prefix string, adapter *decode.Choice, head [][]byte, kept func() [][]byte) *Log {
-	l := &Log{Path: name, Adapter: adapter, survey: newSurvey(adapter, head), kept: kept, whole: true}
+	l := &Log{Path: name, Adapter: adapter, kept: kept, whole: true}
 	if prefix != "" {
 		l.Path, l.Part = prefix, &ingest.Part{Name: prefix, File: name}
 	}
+	l.survey = newSurvey(adapter, l.ownPath(), head)
 	return l
+}
+
+// ownPath returns the path of the log, or "" if it shares that file with others.
+func (l *Log) ownPath() string {
+	if l.Part != nil {
+		return ""
+	}
+	return l.Path
 }
 
 // See takes the next line of a live log.
@@ -168,7 +177,7 @@ func (l *Log) read(enough func() bool, skim func(*ingest.Source)) {
 	if !l.freed {
 		l.head = bytes.Join(head, []byte("\n"))
 	}
-	l.survey = newSurvey(l.Adapter, head[:min(len(head), decode.SniffLines)])
+	l.survey = newSurvey(l.Adapter, l.ownPath(), head[:min(len(head), decode.SniffLines)])
 	defer l.end()
 	if skim != nil {
 		skim(src)

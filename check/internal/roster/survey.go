@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -54,12 +55,28 @@ type survey struct {
 // line may well have that of the file.
 const unnamed = "\x00"
 
-// newSurvey begins the survey of a log. head has the first lines.
-func newSurvey(adapter *decode.Choice, head [][]byte) survey {
+// newSurvey begins the survey of a log. head has the first lines. path is empty if the log has no file of its own.
+func newSurvey(adapter *decode.Choice, path string, head [][]byte) survey {
 	s := survey{known: map[string]bool{}, peers: map[string]bool{}, leaders: map[string]bool{}, groups: &spec.Groups{}}
 	s.decoder = decode.New(adapter, s.groups, "", unnamed, head)
+	if name := mappedServer(s.decoder.Inner, path); name != "" {
+		s.decoder = decode.New(adapter, s.groups, "", name, head)
+	}
 	_, s.isMember = s.decoder.Inner.(adapters.Member)
 	return s
+}
+
+// renaming is a decoder whose mapping may give a server another name than its file has.
+type renaming interface {
+	OtherName(server string) string // empty if there is none
+}
+
+// mappedServer returns the server that a mapping gives to a file, or "".
+func mappedServer(d adapters.Decoder, path string) string {
+	if names, ok := d.(renaming); ok && path != "" {
+		return cmp.Or(names.OtherName(logname.Server(path, true)), names.OtherName(logname.Server(path, false)))
+	}
+	return ""
 }
 
 // see takes the next line.
