@@ -52,7 +52,7 @@ var (
 		Doc:       "A leader retries until each follower has all its entries. A member that stays behind counts for no commit.",
 		Breaks:    `{"stuck":"n2","how":"behind"}`,
 		Allowed:   "a follower that rejects requests until the leader has found where their logs agree",
-		Causes:    "a nextIndex that does not fall after a rejection; a leader that waits for a lost reply for ever",
+		Causes:    "a nextIndex that does not fall after a rejection; a leader that waits for a lost reply for ever; a thread that has stopped applying entries",
 		Cite:      "Raft §5.3, log replication",
 	}
 	snapshotRepeated = &spec.Rule{

@@ -16,9 +16,11 @@ type clusterStatus struct {
 	term   uint64
 	logEnd int64 // the highest index that this leader has sent
 
-	reconfigured   int  // how often a server has begun to use other voters
-	acknowledges   bool // a reply to AppendEntries was recognised
-	showsEachEntry bool // a follower has printed that it applied two entries in a row
+	reconfigured int  // how often a server has begun to use other voters
+	acknowledges bool // a reply to AppendEntries was recognised
+
+	// A program may print what it applies in only one role. It does so in a role once it has printed two entries in a row there.
+	followersShowApplied, leadersShowApplied bool
 }
 
 // replica is what is known of a server as a follower. It begins anew when the network is healed.
@@ -114,7 +116,12 @@ func (r *run) followers() (followers []*server) {
 // applied takes the line in which a server says what it has applied.
 func (r *run) applied(l *life, what gjson.Result) {
 	s, index := l.server, what.Get("index").Int()
-	r.showsEachEntry = r.showsEachEntry || l.applied > 0 && index == l.applied+1 && s.name != r.leader
+	switch isNext := l.applied > 0 && index == l.applied+1; {
+	case isNext && s.name != r.leader:
+		r.followersShowApplied = true
+	case isNext && l.leads:
+		r.leadersShowApplied = true
+	}
 	l.applied = max(l.applied, index)
 	r.tellApplied(index)
 

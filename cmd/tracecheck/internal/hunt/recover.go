@@ -9,7 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// This file tests liveness. Once all faults have ended, the cluster must accept a write, and every follower must catch up. If it does
+// This file tests liveness. Once all faults have ended, the cluster must accept a write, and every voter must catch up. If it does
 // not, the run records why in its trace, and stops.
 
 // recover heals everything, and waits until a write succeeds and all members have caught up. A cluster that cannot do that ends
@@ -28,7 +28,7 @@ func (r *run) recover() {
 	}
 	r.keepBusy()
 	if r.awaitWrite() {
-		r.awaitFollowers(goal{r.logEnd, applied})
+		r.awaitVoters(goal{r.logEnd, applied})
 	}
 	r.busy = false
 }
@@ -71,24 +71,32 @@ type approach struct {
 }
 
 func (r *run) hasReached(s *server, g goal) bool {
-	return s.answers > 0 && s.matched >= g.matched && (s.life.applied >= g.applied || !r.showsEachEntry)
+	hasApplied := s.life.applied >= g.applied
+	if s.name == r.leader {
+		return hasApplied || !r.leadersShowApplied
+	}
+	return s.answers > 0 && s.matched >= g.matched && (hasApplied || !r.followersShowApplied)
 }
 
-// awaitFollowers waits until every follower has reached the goal. It keeps waiting for one that makes any progress, since a leader may
+// awaitVoters waits until every voter has reached the goal. It keeps waiting for one that makes any progress, since a leader may
 // move nextIndex back by only one entry in each heartbeat.
-func (r *run) awaitFollowers(g goal) {
+func (r *run) awaitVoters(g goal) {
 	if !r.acknowledges {
 		r.cannotRead("a write has succeeded, but no message was recognised as the reply to an AppendEntries")
 	}
 	began, patience := r.now(), r.recoveryPatience()
 	done, since := map[*server]bool{}, map[approach]time.Duration{}
-	lagging := func() []*server {
-		return slices.DeleteFunc(r.followers(), func(s *server) bool {
+	lagging := func() (behind []*server) {
+		for _, name := range r.voters() {
+			s := r.servers[name]
 			if r.hasReached(s, g) {
 				done[s], s.excused = true, false
 			}
-			return done[s]
-		})
+			if !done[s] {
+				behind = append(behind, s)
+			}
+		}
+		return behind
 	}
 	for !r.until(r.timeouts(1), func() bool { return len(lagging()) == 0 }) && !r.stopped {
 		for _, s := range lagging() {
@@ -127,21 +135,19 @@ func (r *run) howStuck(s *server) stuck {
 }
 
 func (r *run) whyStuck(s *server, g goal, waited time.Duration) string {
-	var seen string
-	unasked := min(r.now()-s.requestedAt, waited)
+	seen := fmt.Sprintf("has applied entries only up to %d, and not %d", s.life.applied, g.applied)
+	unasked, follows := min(r.now()-s.requestedAt, waited), s.name != r.leader
 	switch way := r.howStuck(s); {
-	case unasked > r.recoveryPatience()/2: // then the fault is the leader's
+	case follows && unasked > r.recoveryPatience()/2: // then the fault is the leader's
 		seen = fmt.Sprintf("has been sent no request by its leader for %v", unasked.Round(time.Second))
 	case way == staysSilent:
 		seen = fmt.Sprintf("has sent no message for %v", (r.now() - s.heardAt).Round(time.Second))
 	case way == repeatsSnapshot:
 		seen = fmt.Sprintf("has accepted the snapshot at %d again and again, %d times", s.snapshotAt, s.snapshotsRun)
-	case s.answers == 0:
+	case follows && s.answers == 0:
 		seen = "accepts no request of its leader"
-	case s.matched < g.matched:
+	case follows && s.matched < g.matched:
 		seen = fmt.Sprintf("has not acknowledged entry %d", g.matched)
-	default:
-		seen = fmt.Sprintf("has applied entries only up to %d, and not %d", s.life.applied, g.applied)
 	}
 	return fmt.Sprintf("server %s %s, although the network has been whole for %v, and %s leads term %d", s.name, seen, waited.Round(time.Second), r.leader, r.term)
 }

@@ -39,6 +39,26 @@ func TestMembersThatDoNotCatchUp(t *testing.T) {
 	}
 }
 
+// TestLeaderThatStopsApplying: only n2 can win an election, and it prints only the first entries that it applies. If no leader
+// prints any, the program is silent about that role, which is no fault.
+func TestLeaderThatStopsApplying(t *testing.T) {
+	printingUpTo := func(last int64) result {
+		return huntFor(t, filtered(toy(1), func(name, line string) string {
+			answersRival := gjson.Get(line, "body.type").Str == "request_vote_ok" && gjson.Get(line, "dest").Str != "n2"
+			if answersRival || name == "n2" && gjson.Get(line, "applied.index").Int() > last {
+				return ""
+			}
+			return strings.Replace(line, `"verbs"`, `"none"`, 1)
+		}), Options{For: 20 * time.Second, Faults: Partitions})
+	}
+	r := printingUpTo(3)
+	require.Equal(t, []string{"A09"}, r.rules(), r)
+	require.Regexp(t, `server n2 has applied entries only up to 3, .* and n2 leads term`, r.report.Findings[0].Message)
+
+	r = printingUpTo(0)
+	require.Empty(t, r.rules(), r)
+}
+
 func TestLeaderThatSendsNothing(t *testing.T) {
 	r := huntFor(t, filtered(toy(1), func(_, line string) string {
 		if strings.Contains(line, `"dest":"n2"`) {
