@@ -20,10 +20,12 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 #
 # If a package has tests of its own and also imports its users in external tests, Go compiles all those users once more. A file
 # that alone causes this has the constraint !short.
+#
+# Some tests wait for other processes, so one more package runs at a time than there are cores.
 test test-long test-releases: export GOGC = 400
 test: bin/gotestsum ## run the tests, without the long searches
 	go list -export ./cmd/tracecheck >/dev/null
-	bin/gotestsum --format-hide-empty-pkg -- -short -tags short -vet=off -timeout 30m ./...
+	bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m ./...
 
 # With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.
 TURN ?= all
@@ -200,7 +202,7 @@ bench-guard: build ## fail if a ratio is worse by half than in docs/performance.
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@$(BENCH)
 	@go run ./internal/dev/bench/histories
-	@go test ./internal/plain -run '^$$' -bench AgainstNative -cpu 1
+	@go test ./internal/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1
 	@go run -C internal/dev/lab ./databases
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs

@@ -1,4 +1,6 @@
-package plain_test
+// Package plaintest tests the reader of plain JSON through whole checks. Beside the tests of package plain, these would make Go
+// compile all its users once more.
+package plaintest
 
 import (
 	"fmt"
@@ -21,7 +23,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// TestLines runs the conversations in testdata/lines. Each says why a condition of the reader exists. The commands are:
+// TestLines runs the conversations in ../testdata/lines. Each says why a condition of the reader exists. The commands are:
 //
 //	read   prints the steps and the questions of each line, and the conventions that the lines have shown
 //	check  prints the verdict, and the first finding
@@ -30,7 +32,7 @@ import (
 // The argument "whole" declares a whole run of n1, n2 and n3, or of those in "voters". With "detect", any adapter may be
 // chosen. An input line "mapping: YAML" is a line of the mapping, and "file: NAME" begins the log of one server.
 func TestLines(t *testing.T) {
-	datadriven.Walk(t, "testdata/lines", func(t *testing.T, path string) {
+	datadriven.Walk(t, "../testdata/lines", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			c := caseOf(t, d)
 			return map[string]func(*testing.T) string{"read": c.read, "check": c.check, "sniff": c.sniff}[d.Cmd](t)

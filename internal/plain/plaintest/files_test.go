@@ -1,4 +1,4 @@
-package plain_test
+package plaintest
 
 import (
 	"encoding/json"
@@ -29,7 +29,7 @@ var (
 
 // TestRecordingsInOneFileOrSeveral takes real runs, and first leaves them whole. Then it drops lines, and gives some a lower term.
 func TestRecordingsInOneFileOrSeveral(t *testing.T) {
-	paths, err := filepath.Glob("../dev/mutate/testdata/steps/*.ndjson")
+	paths, err := filepath.Glob("../../dev/mutate/testdata/steps/*.ndjson")
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)
 	verdicts := make(map[replay.Verdict]bool)

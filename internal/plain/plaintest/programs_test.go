@@ -1,4 +1,4 @@
-package plain_test
+package plaintest
 
 import (
 	"path/filepath"
@@ -13,7 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-const programs = "../../samples/json/programs/"
+const programs = "../../../samples/json/programs/"
 
 // openRuns are the runs whose first answer is inconclusive, with the finding or the doubt that it must show.
 var openRuns = map[string]string{

@@ -1,4 +1,4 @@
-package plain_test
+package plaintest
 
 import (
 	"encoding/json"
@@ -371,7 +371,7 @@ func FuzzLines(f *testing.F) {
 	for _, style := range styles {
 		f.Add(write(draw(1, 30, ""), style.line, true))
 	}
-	conversations, err := filepath.Glob("testdata/lines/*.txt")
+	conversations, err := filepath.Glob("../testdata/lines/*.txt")
 	require.NoError(f, err)
 	for _, path := range conversations {
 		text, err := os.ReadFile(path)

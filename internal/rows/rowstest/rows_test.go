@@ -1,4 +1,6 @@
-package rows_test
+// Package rowstest tests rows through whole checks. Beside the tests of package rows, these would make Go compile all its users
+// once more.
+package rowstest
 
 import (
 	"bytes"
@@ -20,14 +22,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// TestRows plays the conversations in testdata. Each input is a mapping, followed by logs in the form of txtar. An input that has no
+// TestRows plays the conversations in ../testdata. Each input is a mapping, followed by logs in the form of txtar. An input that has no
 // mapping keeps the last one. All logs are synthetic.
 //
 //	steps                                  the actions of each line
 //	check [whole-run] [complete] [notes]   the first line of the summary, the findings, and the notes. One log is also piped
 //	check ungrouped                        the same, but nobody says that several logs are one cluster
 func TestRows(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "../testdata", func(t *testing.T, path string) {
 		var source []byte
 		datadriven.RunTest(t, path, func(t *testing.T, td *datadriven.TestData) string {
 			input := txtar.Parse([]byte(td.Input + "\n"))
