@@ -107,8 +107,10 @@ func (w workload) prepare(parent string) *prepared {
 }
 
 // check measures the command. Another verdict than the expected one ends the run.
-func (p *prepared) check() cost {
-	return costWithExit(p.run.exit, program, slices.Concat(p.run.args, p.flags, []string{p.folder})...)
+func (p *prepared) check() cost { return p.checkWith(program) }
+
+func (p *prepared) checkWith(path string) cost {
+	return costWithExit(p.run.exit, path, slices.Concat(p.run.args, p.flags, []string{p.folder})...)
 }
 
 // baseline measures a tool on the text of the files.

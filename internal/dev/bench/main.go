@@ -34,7 +34,7 @@ func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 	}
 	var to sink = newTables()
 	if guarding {
-		to = &guard{text: string(must(os.ReadFile(page)))}
+		to = &guard{text: string(must(os.ReadFile(page))), controls: controls{dir}}
 	}
 	// A child's peak memory starts at that of its parent. So run the commands while we are small.
 	for _, w := range allWorkloads() {
