@@ -17,6 +17,7 @@ type knownEntry struct {
 	at    spec.Ref // where it did
 
 	offered   bool // it showed that in a vote request
+	sent      bool // it showed that as leader, by sending the entry
 	committed bool // the leader of that term has announced the entry as committed
 	byAbsence bool // it rests on a message that is not there
 }
@@ -43,7 +44,34 @@ func (w *Checker) atLeast(c *claim, last entry) (h knownEntry, truth spec.Truth)
 	if h, had := w.heldAlready(c, last); had {
 		return h, spec.Fails
 	}
+	if h, had := w.heldInMemory(c, last); had {
+		return h, spec.Fails
+	}
 	return h, truth
+}
+
+// heldInMemory returns an entry ahead of last that c.server has shown in an earlier term, and has not restarted since. It need not
+// have stored that entry.
+func (w *Checker) heldInMemory(c *claim, last entry) (h knownEntry, had bool) {
+	earlier := w.terms[:w.below(c.term.number)]
+	for _, t := range slices.Backward(earlier[max(len(earlier)-searchedTerms, 0):]) {
+		h = w.shownIn(t, c.server)
+		if h.entry.term != 0 && last.behind(h.entry) {
+			return h, w.isOneProcess(c.server, h.at, c.at.ref) && !w.mayBeReplaced(&h, c)
+		}
+	}
+	return h, false
+}
+
+// shownIn returns the last entry that a server has sent as the leader of a term, or else offered as a candidate. Its term is 0 if
+// there is none.
+func (w *Checker) shownIn(t *term, id spec.ID) knownEntry {
+	if t.leader == id && len(t.log) > 0 {
+		last := t.log[len(t.log)-1].last
+		return knownEntry{entry: last, in: t, at: last.at, sent: true, byAbsence: true}
+	}
+	last, _ := w.offerOf(t, id)
+	return knownEntry{entry: last, in: t, at: last.at, offered: true, byAbsence: true}
 }
 
 // heldBefore yields the last entries that a server had in the terms below number, the latest first.
@@ -200,6 +228,10 @@ func (w *Checker) becauseHeld(f *Finding, id spec.ID, h *knownEntry) {
 	t := h.in
 	if h.offered {
 		w.because(f, h.at, id, spec.Nil, "asks for votes in term %d with %s; no leader in between can have changed that", t.number, h.entry)
+		return
+	}
+	if h.sent {
+		w.because(f, h.at, id, spec.Nil, "has %s as leader of term %d, and does not restart afterwards", h.entry, t.number)
 		return
 	}
 	if h.entry.at != h.at {

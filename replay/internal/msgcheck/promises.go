@@ -31,6 +31,7 @@ type server struct {
 	heldAtPreVote map[spec.ID]knownEntry // by the receiver of its last pre-vote since that restart
 
 	restarts []spec.Ref // the lines of all its restarts
+	startAt  spec.Ref   // the last of those that came before any message named the server; 0 if none did
 	outdated outdatedReply
 }
 
@@ -58,6 +59,9 @@ func (w *Checker) Restart(a *spec.Action) {
 		s.restartedAt, s.promiseBeforeRestart, s.heldBeforeRestart = a.Ref, s.promise, w.heldLast(a.Server)
 		s.termSinceRestart, s.heldAtPreVote = 0, nil
 	}
+	if !w.named.Has(a.Server) {
+		s.startAt = a.Ref
+	}
 }
 
 // lastRestartIn returns the line of a server's last restart between two lines, or 0.
@@ -71,15 +75,33 @@ func (w *Checker) lastRestartIn(id spec.ID, after, before spec.Ref) spec.Ref {
 	return 0
 }
 
+// hasRestarts reports whether any line shows a restart.
+func (w *Checker) hasRestarts() bool {
+	return slices.ContainsFunc(w.servers, func(s *server) bool { return s.restartedAt != 0 })
+}
+
 // orRestart returns words, the part of a help text that blames a restart between two lines, or "" if the trace rules that restart out.
 // A trace can do so if it shows other restarts, or if the test's own network has written it.
 func (w *Checker) orRestart(id spec.ID, after, before spec.Ref, words string) string {
-	hasRestarted := func(s *server) bool { return s.restartedAt != 0 }
-	showsRestarts := !w.group.Apart && (w.deliveries || slices.ContainsFunc(w.servers, hasRestarted))
+	showsRestarts := !w.group.Apart && (w.deliveries || w.hasRestarts())
 	if showsRestarts && w.lastRestartIn(id, after, before) == 0 {
 		return ""
 	}
 	return words
+}
+
+// isOneProcess reports whether the trace proves that one process of a server has sent the messages of two lines. What the first
+// message shows then binds the server, even if it was never stored.
+func (w *Checker) isOneProcess(id spec.ID, a, b spec.Ref) bool {
+	after, before := min(a, b), max(a, b)
+	recordsWhenSent := w.deliveries && !w.wholeCalls
+	if !recordsWhenSent {
+		after = w.server(id).startAt // the call of a killed process may return, and get its line, long after the restart
+	}
+	// For a server that asks before it stores, the verdict would rest on the exact place of a restart among such late lines.
+	showsRestarts := recordsWhenSent || w.hasRestarts() && !w.group.Profile.AsksBeforeVoting
+	isWhole := w.promised() && !w.lost && !w.group.Apart
+	return showsRestarts && isWhole && w.lastRestartIn(id, after, before) == 0
 }
 
 // heldLast returns the last entry that the lines so far show in a server's log. Its term is 0 if there is none.

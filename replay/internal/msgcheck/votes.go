@@ -1,6 +1,7 @@
 package msgcheck
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -172,7 +173,8 @@ func (w *Checker) keepsOwnVote(c *claim) {
 	own := c.term.partOf(c.server)
 	profile := &w.group.Profile
 	votesForItself := profile.SelfVoteOnTimeout && c.candidate != c.server
-	campaigned := own.answeredAt != 0 // otherwise it may have been a killed instance
+	hasStoredVote := own.answeredAt != 0 && !profile.AsksBeforeVoting // an unanswered request may be that of a killed instance
+	remembersVote := own.askedAt != 0 && w.isOneProcess(c.server, own.askedAt, c.at.ref)
 	switch {
 	case w.mayAppoint():
 		w.fails(spec.OneVotePerTerm, spec.Unknown)
@@ -183,9 +185,10 @@ func (w *Checker) keepsOwnVote(c *claim) {
 	case votesForItself && t.leader == c.server:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it leads that term itself, with its own vote")
 		w.because(f, t.ledAt, c.server, spec.Nil, "leads term %d", t.number)
-	case votesForItself && campaigned && !profile.AsksBeforeVoting:
+	case votesForItself && (hasStoredVote || remembersVote):
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
-		w.because(f, own.answeredAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
+		f.ByAbsence = !hasStoredVote
+		w.because(f, cmp.Or(own.answeredAt, own.askedAt), c.server, spec.Nil, "asks for votes in term %d", t.number)
 		f.Help = w.whyVoteIsGone(c.server, own.askedAt, f) + w.orRestart(c.server, own.askedAt, f.Ref,
 			`. If it did restart, and stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`)
 		w.explainVoteForLeader(f, t, c.candidate)
