@@ -57,7 +57,7 @@ func takeIn(r *report.Report, result *Result) []verdict.Part {
 		return nil
 	}
 	from, place := result.Report, r.Place
-	r.Trace += ", " + from.Trace
+	r.Trace, r.Census = r.Trace+", "+from.Trace, from.Census
 	r.Place = func(ref spec.Ref) report.Position {
 		if ref>>62 == 1 {
 			return from.Place(ref &^ inMetadata)

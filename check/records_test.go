@@ -78,9 +78,9 @@ func TestDroppedRecordsAreNamed(t *testing.T) {
 	})
 }
 
-func TestOfflinePartitionsDegradeTheCluster(t *testing.T) {
+func TestAClusterWhosePartitionsAreAllOfflineIsDown(t *testing.T) {
 	r := reportOnRecords(t, "brokers-dead")
-	require.Equal(t, health.Degraded, r.Health.Word())
+	require.Equal(t, health.Down, r.Health.Word())
 	require.Regexp(t, "2 of 2 partitions are offline.* 2 of 2 brokers are fenced", r.Health.Text())
 }
 

@@ -95,7 +95,7 @@ func (w *writer) notes(r *Report, verbose bool) {
 		if note.At != 0 && r.Place != nil {
 			note.Text = r.at(r.Place(note.At)) + ": " + note.Text
 		}
-		w.field(note.Topic, 100, note.Text)
+		w.fieldOrSteps(note.Topic, 100, note.Text)
 	}
 }
 

@@ -29,6 +29,8 @@ type description struct {
 	asked      *health.Health    // at the end of the last round; nil for the output of a tool
 	unanswered map[string]string // the error of each named address; "" once it has answered
 	hadLeader  bool              // a controller has answered as leader
+	hadBroker  bool              // a broker has answered
+	byBroker   brokerView
 }
 
 // replicaKey is a node with one of its disks.

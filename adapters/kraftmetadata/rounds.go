@@ -32,6 +32,7 @@ func (d *decoder) controllers(rest []byte, a *spec.Action) adapters.Outcome {
 			own[nameOf(c)] = c
 		}
 		said.hadLeader = said.hadLeader || c.Leads
+		said.hadBroker = said.hadBroker || c.Broker && c.Error == ""
 	}
 	g := said.withoutLeader(own)
 	if said.replicas != nil {
@@ -46,7 +47,7 @@ func (d *decoder) controllers(rest []byte, a *spec.Action) adapters.Outcome {
 			addClaim(&g, health.Claim{Leader: m.Name, By: m.Name, Term: uint64(c.Epoch)})
 		}
 	}
-	g.Source = health.Answers
+	g.Source, g.Census = health.Answers, said.byBroker.endRound()
 	said.asked, said.replicas = health.Assess(g), nil
 	d.noteLeader(all, a)
 	return scan.Ignored(asked.WhyRound)
@@ -123,7 +124,13 @@ func (d *decoder) noteLeader(all []asked.Controller, a *spec.Action) {
 // Left returns what was not read of a running quorum.
 func (d *decoder) Left() (left assume.Omissions) {
 	said := d.description()
-	if said.asked != nil && !said.hadLeader {
+	switch {
+	case said.asked == nil, said.hadLeader:
+	case said.hadBroker && said.asked.Census() == nil:
+		left.Add(assume.Unchecked, "the metadata log and the partitions were not read, because a broker does not serve that log, and its Metadata answer is missing")
+	case said.hadBroker:
+		left.Add(assume.Unchecked, "the metadata log was not read, because a broker does not serve it")
+	default:
 		left.Add(assume.Unchecked, "the metadata log was not read, because no controller has answered as leader")
 	}
 	for _, address := range slices.Sorted(maps.Keys(said.unanswered)) {

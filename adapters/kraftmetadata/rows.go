@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/scan"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/asked"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -43,6 +44,8 @@ var rows = []struct {
 	{"MaxFollowerLagTimeMs:", (*decoder).maxLagTime},
 	{"CurrentVoters:", (*decoder).currentVoters},
 	{"CurrentObservers:", (*decoder).currentObservers},
+	{asked.Brokers, (*decoder).brokers},
+	{asked.Partitions, (*decoder).partitions},
 	{"NodeId", (*decoder).table},
 }
 

@@ -33,6 +33,8 @@ type Quorum struct {
 	followed    *controller   // the last one that was the leader
 	voters      []int32       // by its description; nil before the first
 	cluster     string        // its id; empty if no controller has given it
+
+	survey survey // of the partitions, while only brokers are reached
 }
 
 // A controller is one address with its own client.

@@ -2,7 +2,6 @@ package observer
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -44,6 +43,7 @@ func (q *Quorum) Views(ctx context.Context) ([]View, error) {
 		}
 	}
 	q.chooseLeader()
+	q.surveyPartitions(ctx)
 	var views []View
 	var failed []error
 	for _, c := range q.wanted() {
@@ -261,9 +261,7 @@ func (q *Quorum) answers() string {
 	for _, v := range slices.Backward(leaders) {
 		text.WriteString(v.Status() + v.Replication())
 	}
-	list, _ := json.Marshal(all) // it has only strings and numbers
-	fmt.Fprintf(&text, "%-24s%s\n", asked.Controllers, list)
-	return text.String()
+	return text.String() + q.survey.news() + line(asked.Controllers, all)
 }
 
 func (c *controller) summary() asked.Controller {

@@ -57,6 +57,7 @@ func Assess(groups ...Group) *Health {
 		a.markPartitioned()
 		a.Word = a.decide(isLed)
 		a.count()
+		a.judgePartitions()
 		h.Groups = append(h.Groups, a)
 	}
 	return h
@@ -169,7 +170,7 @@ func (a *Assessment) mayLackMajority() bool {
 // hasWeakness reports whether something is wrong with a group that still takes writes.
 func (a *Assessment) hasWeakness() bool {
 	lacksVoter := a.voters(failing...) != nil || a.size() < a.Expected
-	hasTrouble := a.Troubles != nil || len(a.strayCuts) > 0 || a.Impaired
+	hasTrouble := a.Troubles != nil || len(a.strayCuts) > 0
 	return lacksVoter || hasTrouble
 }
 

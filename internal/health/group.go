@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -36,10 +37,8 @@ type Group struct {
 
 	// Troubles are clauses about a weakness whose member is not known: "a voter is 5,000 records behind the leader".
 	Troubles []string
-	// Service has clauses about what the group manages, such as Kafka's brokers and partitions. Impaired says that clients suffer from it.
-	Service  []string
-	Impaired bool
-	Remedy   string // the next step that ends that, if the cause is known
+	// Census is how the partitions stand that Kafka's quorum manages; nil if the evidence does not show them.
+	Census *census.Census
 
 	// Gaps are clauses about what the evidence cannot show. They explain a health that is [Unknown].
 	Gaps []string

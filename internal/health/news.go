@@ -83,7 +83,7 @@ func (h *Health) situation() situation {
 		return situation{word: Unknown}
 	}
 	a := h.Weakest()
-	s := situation{word: h.Word(), mayBeDown: h.mayBeDown(), service: strings.Join(a.Service, "\n")}
+	s := situation{word: h.Word(), mayBeDown: h.mayBeDown(), service: strings.Join(a.partitionClauses(), "\n")}
 	troubled := a.voters(failing...)
 	switch a.Word {
 	case Unknown:
@@ -128,10 +128,10 @@ func (h *Health) Line() string {
 	if h == nil {
 		return unknown + " The lines no longer show who leads"
 	}
-	a, opening := h.Weakest(), "The cluster is "+string(h.Word())+"."
+	a, opening := h.Weakest(), h.subject()+" is "+string(h.Word())+"."
 	switch {
 	case h.Word() == Works:
-		opening = "The cluster works."
+		opening = h.subject() + " works."
 	case h.mayBeDown():
 		opening = "The cluster may be down."
 	case h.Word() == Unknown:

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/tracecheck/tracecheck/internal/census"
 )
 
 // reported shows healths at even intervals, and returns the indexes of those that are news.
@@ -48,10 +50,9 @@ func TestAnUnknownHealthIsNewsOnlyAfterAnotherOrWithoutALeader(t *testing.T) {
 }
 
 func TestEachChangeWithinAWordIsNews(t *testing.T) {
-	serving := func(g Group, clause string) Group {
-		return g.with(func(g *Group) { g.Service, g.Impaired = []string{clause}, true })
-	}
-	below, offline := serving(healthy, "1 partition is below its minimum"), serving(healthy, "1 partition is offline")
+	one := census.Some{Count: 1, Names: []census.Name{{Topic: "orders"}}}
+	below := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 2, BelowMinimum: one} })
+	offline := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 2, Offline: one} })
 	lacksB, lacksC := group(Stores, Absent, Stores), group(Stores, Stores, Absent)
 	assert.Equal(t, []int{1, 3, 5, 7}, reported(Logs, 2*time.Second, below, below, offline, offline, lacksB, lacksB, lacksC, lacksC))
 }

@@ -39,7 +39,7 @@ func (a *Assessment) remarks() (all []remark) {
 	for _, alarm := range a.Alarms {
 		all = append(all, remark{text: alarm.Text})
 	}
-	for _, text := range slices.Concat(a.Troubles, a.Service) {
+	for _, text := range slices.Concat(a.Troubles, a.partitionClauses()) {
 		all = append(all, remark{text: text})
 	}
 	all = slices.Concat(all, a.conditions(), a.brokenLinks(), a.errors(), a.distances())

@@ -121,9 +121,9 @@ func (h *Health) Conclusion() string {
 	}
 	switch a, word := h.Weakest(), h.Word(); {
 	case word == Works:
-		return "The cluster works." + a.margin() + a.caveat()
+		return h.subject() + " works." + a.margin() + a.caveat()
 	case word != Unknown:
-		return "The cluster is " + string(word) + "." + a.margin() + a.caveat()
+		return h.subject() + " is " + string(word) + "." + a.margin() + a.caveat()
 	case a.Source != Logs:
 		return "The health of the cluster is unknown."
 	}
@@ -173,15 +173,7 @@ func (h *Health) Next() advice.Step {
 			return advice.For(advice.Reported(alarm.Repair, ""), a.System)
 		}
 	}
-	text := a.whereToLook()
-	switch {
-	case a.Remedy == "" || a.Word == Down: // a remedy needs a leader
-	case text == "":
-		text = a.Remedy
-	default:
-		text = a.Remedy + ". Also " + text
-	}
-	return advice.Step{Text: text}
+	return advice.Step{Text: a.withPartitionSteps(a.whereToLook())}
 }
 
 // hasNoLeader reports whether a voter says that it has none, and nobody says otherwise.
@@ -212,8 +204,6 @@ func (a *Assessment) whereToLook() string {
 		return "find out what is wrong with " + prose.List(a.voters(failing...)) + " before any other member is restarted"
 	case a.Word == Degraded && len(a.strayCuts) > 0:
 		return "find out whether the member " + a.strayCuts[0].To + " runs, and what keeps its peers from it, before any other member is restarted"
-	case a.Impaired && a.Remedy == "":
-		return "find out why the brokers of those partitions are fenced or out of sync; kafka-topics --describe names them"
 	case a.Word == Degraded && a.size() < a.Expected && a.Source != Logs:
 		return "find out which server has left the Raft configuration, and why, before any other member is restarted"
 	}

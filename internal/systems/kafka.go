@@ -9,6 +9,8 @@ var Kafka = &System{
 	Words:    []string{"kafka"},
 	Manual:   "https://kafka.apache.org/documentation/#kraft",
 
+	HasPartitions: true,
+
 	Disks:    &Disks{Name: "Kafka", Entry: "record", Term: "epoch", Member: "node ", FromZero: true},
 	Recovery: kafkaRecovery,
 

@@ -38,6 +38,9 @@ type System struct {
 	// RemovesForGood says that a member which was removed can never join again with its data, because that has its id.
 	RemovesForGood bool
 
+	// HasPartitions says that the data of clients is in partitions with leaders of their own, which its Raft only manages.
+	HasPartitions bool
+
 	// Election is how long an ordinary election may take with the default settings; 0 if that is not known.
 	Election time.Duration
 

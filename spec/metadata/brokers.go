@@ -147,6 +147,7 @@ func (m *Image) changeBroker(b broker, r *Record, ref spec.Ref) *broker {
 		m.leaves(&b, stopping, r, ref)
 	}
 	if len(r.Directories.List) > 0 {
+		b.hasFailedDirectory = b.hasFailedDirectory || !contains(r.Directories.List, b.directories)
 		b.directories = slices.Clone(r.Directories.List)
 		b.watchDirectories(m.brokers[r.Broker], m.markOf(r, ref))
 	}

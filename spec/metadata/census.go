@@ -1,6 +1,14 @@
 package metadata
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/census"
+	"github.com/tracecheck/tracecheck/internal/lists"
+)
+
+// This file describes the brokers and partitions of an image to package census, which says how they stand and what to do.
 
 // Census counts the brokers and partitions of an image, and those among them that do not work.
 type Census struct {
@@ -10,15 +18,7 @@ type Census struct {
 	Offline      Group // partitions without a leader
 	BelowMinimum Group // partitions with a leader, whose ISR is below a min.insync.replicas that the log sets
 
-	outages *[]Outage // a pointer keeps Census comparable
-}
-
-// Outages says why partitions are offline. Those that no returning broker helps come first, and then the largest groups. c may be nil.
-func (c *Census) Outages() []Outage {
-	if c == nil || c.outages == nil {
-		return nil
-	}
-	return *c.outages
+	full *census.Census
 }
 
 // Group is some brokers or partitions.
@@ -27,10 +27,31 @@ type Group struct {
 	First string // the name of one, which is the same in every run
 }
 
-func (g *Group) add(name string) {
-	if g.Count++; g.Count == 1 || name < g.First {
-		g.First = name
+// An Outage is some partitions that are offline for the same reason.
+type Outage struct {
+	Partitions int
+	Text       string // which they are, since when, and why; without a final period
+	Step       string // of the first outage, the one plan that ends them all; empty for the others
+}
+
+// Full returns all counts, the causes and the plan, as reports have them. It is nil if c is.
+func (c *Census) Full() *census.Census {
+	if c == nil {
+		return nil
 	}
+	return c.full
+}
+
+// Outages says why partitions are offline. Those that no returning broker helps come first, and then the largest groups. c may be nil.
+func (c *Census) Outages() (all []Outage) {
+	if c.Full() == nil {
+		return nil
+	}
+	plan := census.Text(c.full.Steps)
+	for _, o := range c.full.Outages {
+		all, plan = append(all, Outage{Partitions: o.Partitions, Text: o.Text, Step: plan}), ""
+	}
+	return all
 }
 
 // Census returns nil unless the image is whole.
@@ -38,28 +59,100 @@ func (m *Image) Census() *Census {
 	if !m.detailed {
 		return nil
 	}
-	c := &Census{Brokers: len(m.brokers)}
+	full := m.tally().Census()
+	c := &Census{Brokers: full.Brokers, Partitions: full.Partitions, Offline: groupOf(full.Offline), BelowMinimum: groupOf(full.BelowMinimum), full: full}
+	if full.Fenced != nil {
+		c.Fenced = Group{len(full.Fenced), fmt.Sprint("broker ", full.Fenced[0])}
+	}
+	return c
+}
+
+func groupOf(some census.Some) Group {
+	if some.Count == 0 {
+		return Group{}
+	}
+	return Group{some.Count, some.Names[0].String()}
+}
+
+func (m *Image) tally() *census.Tally {
+	brokers, total := map[int32]*census.Broker{}, 0
 	for id, b := range m.brokers {
-		if b.fenced {
-			c.Fenced.add(fmt.Sprint("broker ", id))
+		brokers[id] = b.described()
+	}
+	for _, t := range m.topics {
+		total += len(t.partitions)
+	}
+	tally, byDefault := census.NewTally(brokers, total), m.uncleanByDefault()
+	described := &census.Partitions{Some: census.Some{Count: 1, Names: make([]census.Name, 1)}}
+	for _, t := range m.topics {
+		described.Settings = census.Settings{MinIsr: m.minIsr(t.name), Unclean: m.unclean(topicConfigs(t.name), census.UncleanForTopic, byDefault)}
+		for number, p := range t.partitions {
+			described.Names[0] = census.Name{Topic: t.name, Number: number}
+			m.describe(p, described)
+			tally.Add(described)
+			p.protectHolders(tally)
 		}
 	}
-	var offline strandings
-	for _, t := range m.topics {
-		c.Partitions += len(t.partitions)
-		least := m.minIsr(t.name)
-		for number, p := range t.partitions {
-			name := partitionName{t.name, number}
-			offline.add(m, name, p)
-			switch {
-			case p.leader == None:
-				c.Offline.add(name.String())
-			case len(p.isr.List) < min(least, len(p.replicas.List)): // Kafka caps the minimum too
-				c.BelowMinimum.add(name.String())
+	return tally
+}
+
+// describe sets the state of a partition. It shares its lists with p.
+func (m *Image) describe(p *partition, to *census.Partitions) {
+	to.Leader, to.Replicas, to.Isr, to.Adding = p.leader, p.replicas.List, p.isr.List, p.adding.List
+	to.Elr, to.LastKnownElr = p.elr.List, p.lastKnownElr.List
+	to.Failed = lists.Filter(p.replicas.List, func(id int32) bool {
+		b := m.brokers[id]
+		return b != nil && len(b.directories) > 0 && !b.hasDirectory(p, id)
+	})
+	if to.History = nil; p.leader == None {
+		h := p.history()
+		to.History = &census.History{Since: h.since.described(), LastLeader: h.lastLeader, Shrunk: h.shrunk.described(), Cleared: h.cleared}
+	}
+}
+
+// protectHolders names the brokers that may have the only copy of what an unclean election has dropped.
+func (p *partition) protectHolders(tally *census.Tally) {
+	for _, e := range p.unclean {
+		for _, id := range e.Holders {
+			if !slices.Contains(e.Rejoined, id) {
+				tally.Protect(id)
 			}
 		}
 	}
-	outages := m.outages(&offline)
-	c.outages = &outages
-	return c
+}
+
+func (at mark) described() census.Mark {
+	return census.Mark{Order: uint64(at.ref), Offset: at.offset, Time: at.time}
+}
+
+func (b *broker) described() *census.Broker {
+	d := &census.Broker{
+		IsFenced: b.fenced, IsStopping: b.stopping, Left: "is " + b.state(),
+		HasFailedDirectory: b.hasFailedDirectory, DirectoryFailedAt: b.lostDirectory.described(),
+	}
+	if !b.isActive() && b.left.ref != 0 {
+		d.Left, d.LeftAt, d.LeftCleanly = departures[b.leftBy].past, b.left.described(), b.leftBy == stopping
+	}
+	return d
+}
+
+// uncleanByDefault returns what holds for a topic without a setting of its own. A controller's own setting overrides the cluster's.
+func (m *Image) uncleanByDefault() census.Unclean {
+	for id := range m.entries[subject{Type: RegisterController}] {
+		if m.unclean(subject{Config, brokerResource, id}, census.UncleanForTopic, census.UncleanOff) != census.UncleanOff {
+			return census.UncleanForTopic
+		}
+	}
+	return m.unclean(subject{Config, brokerResource, ""}, census.UncleanByDefault, census.UncleanUnknown)
+}
+
+// unclean returns what the configuration of a resource says of unclean elections.
+func (m *Image) unclean(of subject, ifAllowed, ifUnset census.Unclean) census.Unclean {
+	switch e, isSet := m.entries[of][uncleanConfig]; {
+	case !isSet:
+		return ifUnset
+	case e.setting == forbidden:
+		return census.UncleanOff
+	}
+	return ifAllowed
 }

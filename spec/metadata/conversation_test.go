@@ -92,12 +92,16 @@ func TestConversations(t *testing.T) {
 	}
 }
 
-// outages says why partitions are offline. Records have no time in a conversation.
+// outages gives the counts, the causes and the plan. Records have no time in a conversation.
 func outages(image *metadata.Image) (text string) {
-	for _, o := range image.Census().Outages() {
-		text += o.Text + "\n  " + o.Step + "\n"
+	c := image.Census().Full()
+	for _, line := range slices.Concat(c.Counts(), c.Causes()) {
+		text += line + "\n"
 	}
-	return cmp.Or(text, "no partition is offline")
+	for _, step := range c.Steps {
+		text += "  " + step + "\n"
+	}
+	return cmp.Or(text, "nothing is wrong")
 }
 
 // truths is how many values a truth has.

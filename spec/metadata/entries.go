@@ -20,7 +20,8 @@ type entry struct {
 }
 
 func (e entry) equals(other entry) bool {
-	return e.label == other.label && e.digest == other.digest && e.setting == other.setting
+	// A digest has the whole value. An earlier release may have saved another setting for it.
+	return e.label == other.label && e.digest == other.digest && (e.digest != 0 || e.setting == other.setting)
 }
 
 // A subject is what some entries have in common, such as the configurations of one topic.

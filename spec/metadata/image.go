@@ -86,6 +86,8 @@ type broker struct {
 	left          mark     // the record with which it has last ceased to be active
 	leftBy        dutyKind // what that record did
 	lostDirectory mark     // the last record that has taken one of its directories away
+
+	hasFailedDirectory bool // it has reported one since it registered
 }
 
 // New returns an empty image. whole means that no records came before.

@@ -163,7 +163,7 @@ func (r *Record) SetValue(value []byte) {
 	case r.Name == minIsrConfig:
 		n, _ := strconv.ParseInt(strings.TrimSpace(string(value)), 10, 16) // 0 stands for unknown
 		r.Setting = int32(n)
-	case r.Name == uncleanConfig && string(value) == "false":
+	case r.Name == uncleanConfig && strings.EqualFold(strings.TrimSpace(string(value)), "false"):
 		r.Setting = forbidden
 	}
 }

@@ -1,83 +1,55 @@
 package drive
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/health"
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
-	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// This file reports the census of a Kafka cluster: how many partitions are offline or below min.insync.replicas, and how many brokers
-// are fenced, according to the metadata log. For offline partitions it gives the cause and the next step.
+// This file gives a report the census of a Kafka cluster: how its partitions and brokers stand, why some are offline, and what to do.
 
-// withCensus adds Kafka's brokers and partitions to the health of its quorum. Either may be nil. A fenced broker alone does not
-// impair the cluster: one that was retired stays fenced until somebody unregisters it.
-func withCensus(h *health.Health, c *metadata.Census) *health.Health {
-	clauses := censusClauses(c)
-	if h == nil || clauses == nil {
+// withCensus adds the partitions of a metadata log to the health of its quorum. h may be nil.
+// If it has the partitions from a broker, no leader was reached to keep the log up to date.
+func (d *Driver) withCensus(h *health.Health) *health.Health {
+	c := d.Checker.Census().Full()
+	if h == nil || c == nil || h.Census() != nil {
 		return h
 	}
 	g := h.Groups[0].Group
-	g.Service, g.Impaired = clauses, c.Offline.Count+c.BelowMinimum.Count > 0
-	var steps []string
-	for _, o := range toldOutages(c) {
-		g.Service = append(g.Service, capitalised(o.Text))
-		if o.Step != "" && !slices.Contains(steps, o.Step) {
-			steps = append(steps, o.Step)
-		}
-	}
-	g.Remedy = strings.Join(steps, ". Also, ")
+	g.Census = c
 	return health.Assess(g)
 }
 
-// noteCensus reports the state of the brokers and partitions at the end of a metadata log, unless the health already includes it.
+// noteCensus sets the census of the report. Without answers of the quorum there is no health to tell it, so it gets notes.
 func (d *Driver) noteCensus() {
-	c, s := d.Checker.Census(), d.Report.Summary
-	clauses := censusClauses(c)
-	if clauses == nil || d.statusHealth() != nil {
+	r := d.Report
+	if h := d.statusHealth(); h != nil {
+		r.Census = h.Census()
 		return
 	}
-	s.Notes = append(s.Notes, replay.Note{Topic: "brokers", Text: "at the end of the metadata log, " + strings.Join(clauses, "; ")})
-	for _, o := range toldOutages(c) {
-		if o.Step != "" {
-			o.Text += ". " + capitalised(o.Step)
-		}
-		s.Notes = append(s.Notes, replay.Note{Topic: "offline", Text: o.Text})
+	r.Census = d.Checker.Census().Full()
+	counts := r.Census.Counts()
+	if counts == nil {
+		return
+	}
+	note := func(topic, text string) {
+		r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: topic, Text: text})
+	}
+	note("brokers", "at the end of the metadata log, "+strings.Join(counts, "; "))
+	for _, cause := range r.Census.Causes() {
+		note("offline", cause)
+	}
+	if r.Census.Offline.Count+len(r.Census.FailedDirectory) > 0 {
+		note("next", census.Text(byTheLatestLog(r.Census.Steps)))
 	}
 }
 
-// toldOutages returns the first few causes of offline partitions, and one entry without a step for all others.
-func toldOutages(c *metadata.Census) []metadata.Outage {
-	const most = 5
-	all := c.Outages()
-	if len(all) <= most {
-		return all
+// byTheLatestLog warns that an order of steps is only as recent as the copy of the log that it comes from.
+func byTheLatestLog(steps []string) []string {
+	if len(steps) == 1 {
+		return steps
 	}
-	rest := 0
-	for _, o := range all[most:] {
-		rest += o.Partitions
-	}
-	text := fmt.Sprintf("other causes keep %s offline; `kafka-topics --describe --unavailable-partitions` lists all", prose.Plural(rest, "more partition"))
-	return append(all[:most:most], metadata.Outage{Text: text})
-}
-
-func capitalised(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
-func censusClauses(c *metadata.Census) (clauses []string) {
-	add := func(some metadata.Group, total int, noun, state string) {
-		if some.Count > 0 {
-			clauses = append(clauses, fmt.Sprintf("%s of %s %s %s (%s%s)", prose.Thousands(some.Count), prose.Plural(total, noun),
-				prose.Choose(some.Count, "is", "are"), state, prose.Choose(some.Count, "", "such as "), some.First))
-		}
-	}
-	if c != nil {
-		add(c.Offline, c.Partitions, "partition", "offline")
-		add(c.BelowMinimum, c.Partitions, "partition", "below min.insync.replicas")
-		add(c.Fenced, c.Brokers, "broker", "fenced")
-	}
-	return clauses
+	return append([]string{"make sure that no controller has a later metadata log, or check a controller's address: these steps are safe only by the latest one"}, steps...)
 }

@@ -14,7 +14,7 @@ import (
 // statusHealth returns what the lines show if they are status output that the adapter reads, and otherwise nil.
 func (d *Driver) statusHealth() *health.Health {
 	if in, ok := d.trace.Input.(interface{ ClusterHealth() *health.Health }); ok {
-		return withCensus(in.ClusterHealth(), d.Checker.Census())
+		return d.withCensus(in.ClusterHealth())
 	}
 	return nil
 }

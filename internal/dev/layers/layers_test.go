@@ -55,6 +55,7 @@ var may = map[string][]string{
 	"skipped":     {},       // internal/skipped
 	"oldnames":    {},
 	"hazards":     {},
+	"census":      {}, // internal/census
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
 	"lists":       {},
@@ -103,13 +104,13 @@ var may = map[string][]string{
 }
 
 // forAll are the rooms that every other one may import.
-var forAll = []string{"prose", "lists", "pathname", "conventions", "ruletopic"}
+var forAll = []string{"prose", "lists", "pathname", "conventions", "ruletopic", "census"}
 
 // standardOnly are the rooms that import nothing but the standard library and
 // what may says.
 var standardOnly = []string{
 	"spec", "invariants", "order", "replay", "survivors", "states", "assume", "judge", "conventions", "ruletopic",
-	"story", "story/find", "story/record", "story/phrase", "story/limit",
+	"story", "story/find", "story/record", "story/phrase", "story/limit", "census",
 }
 
 // never are packages of the standard library that the reference machine and what

@@ -224,6 +224,7 @@ func (s *Snapshot) collectStates(gauge func(*prometheus.Desc, float64, ...string
 		for _, word := range health.WorstFirst {
 			gauge(healthDesc, oneIf(word == h.Word()), h.group, string(word))
 		}
+		collectPartitions(h.Census(), gauge)
 		if h.Health != nil && h.Weakest().Counted > 0 {
 			gauge(spareDesc, float64(h.Weakest().Spare), h.group)
 		}

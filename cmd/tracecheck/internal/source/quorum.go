@@ -84,7 +84,8 @@ func (q quorum) begin(ctx context.Context, controllers *observer.Quorum, m *obse
 	hasLeader, err = m.Begin(ctx)
 	if addresses, isBroker := controllers.BehindBrokers(); isBroker && err == nil && q.note != nil {
 		hosts := cmp.Or(strings.Join(addresses, ","), "CONTROLLER:PORT")
-		q.note(q.name + " is a broker, which can describe the quorum but does not serve its log. To ask the controllers: tracecheck check " + quorumScheme + hosts)
+		q.note(q.name + " is a broker, which describes the quorum and the partitions, but does not serve the metadata log. " +
+			"To check that log, and to see since when a partition is offline: tracecheck check " + quorumScheme + hosts)
 	}
 	return hasLeader, err
 }
