@@ -196,7 +196,7 @@ soak-joined:
 # Functions begin on a cache line. Otherwise the speed of gjson changes by a tenth with the size of the code before it.
 BENCH = go run -ldflags=-funcalign=64 ./internal/dev/bench
 
-bench-guard: build ## fail if a ratio is worse by half than in docs/performance.md
+bench-guard: build ## fail if a row of the benchmark is slower by half than in the last release
 	$(BENCH) -guard
 
 bench: build ## measure speed and memory: the tables of docs/performance.md

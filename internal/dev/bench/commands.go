@@ -110,7 +110,20 @@ func (w workload) prepare(parent string) *prepared {
 func (p *prepared) check() cost { return p.checkWith(program) }
 
 func (p *prepared) checkWith(path string) cost {
-	return costWithExit(p.run.exit, path, slices.Concat(p.run.args, p.flags, []string{p.folder})...)
+	return costWithExit(p.run.exit, path, p.arguments()...)
+}
+
+func (p *prepared) arguments() []string {
+	return slices.Concat(p.run.args, p.flags, []string{p.folder})
+}
+
+// endsAsExpected reports whether a program can do the workload. A release may not know its format yet.
+func (p *prepared) endsAsExpected(path string) bool {
+	cmd := exec.Command(path, p.arguments()...)
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		panic(err)
+	}
+	return cmd.ProcessState.ExitCode() == p.run.exit
 }
 
 // baseline measures a tool on the text of the files.

@@ -5,32 +5,63 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 )
 
-// controls builds the programs whose figures are on the page. The yardsticks do not scale from one machine to another as
-// tracecheck does, so only such a program can tell a slower machine from slower code.
-type controls struct{ folder string }
+// releaseList has the commits of all releases, the oldest first.
+const releaseList = "internal/dev/ci/api.sh"
 
-// of returns the commit that wrote a row of the page, and the path of its program.
-func (c controls) of(row string) (commit, path string) {
-	commit = printedBy("git", "log", "-1", "--format=%h", "-S", row, "--", page)
-	if commit == "" {
-		panic(fmt.Sprintf("no commit has the row %q of %s", row, page))
-	}
-	source := filepath.Join(c.folder, commit)
-	path = filepath.Join(source, program)
-	if _, err := os.Stat(path); err != nil {
-		printedBy("git", "archive", "--prefix", commit+"/", "-o", source+".tar", commit)
-		printedBy("tar", "-xf", source+".tar", "-C", c.folder)
-		printedBy("go", "build", "-C", source, "-buildvcs=false", "-o", path, "./cmd/tracecheck")
-	}
-	return commit, path
+// control is the last release, built on this machine. No figure from another machine can tell a slower machine from slower code.
+type control struct {
+	commit string
+	source string // its tree, with its program and its benchmark
 }
 
-// printedBy runs a command that must succeed, and returns what it has printed.
-func printedBy(name string, args ...string) string {
+// lastRelease returns the last commit in the text of [releaseList].
+func lastRelease(text string) string {
+	list := regexp.MustCompile(`(?m)^releases=\((.+?)\)`).FindStringSubmatch(text)
+	if list == nil {
+		panic(releaseList + " has no list of releases")
+	}
+	commits := strings.Fields(list[1])
+	return commits[len(commits)-1]
+}
+
+// buildControl builds the last release in a folder.
+func buildControl(folder string) control {
+	commit := lastRelease(string(must(os.ReadFile(releaseList))))
+	c := control{commit, filepath.Join(folder, commit)}
+	printedBy(".", "git", "archive", "--prefix", commit+"/", "-o", c.source+".tar", commit)
+	printedBy(".", "tar", "-xf", c.source+".tar", "-C", folder)
+	printedBy(c.source, "go", "build", "-buildvcs=false", "-o", program, "./cmd/tracecheck")
+	printedBy(c.source, "go", "build", "-buildvcs=false", "-ldflags=-funcalign=64", "-o", c.benchmark(), "./internal/dev/bench") // as the Makefile does
+	return c
+}
+
+func (c control) program() string   { return filepath.Join(c.source, program) }
+func (c control) benchmark() string { return filepath.Join(c.source, "bin", "bench") }
+
+// perLine measures a recording with the release's own benchmark, and returns the ratio to gjson. has is false if it lacks that row.
+func (c control) perLine(name string) (ratio float64, has bool) {
+	return lastColumn(printedBy(c.source, c.benchmark(), "-rows", "^"+regexp.QuoteMeta(name)+"$"), name)
+}
+
+// lastColumn returns the last figure in a row of a table in Markdown.
+func lastColumn(table, name string) (figure float64, has bool) {
+	for line := range strings.Lines(table) {
+		if strings.HasPrefix(line, fmt.Sprintf("| %s |", name)) {
+			words := strings.Fields(strings.ReplaceAll(line, "|", " "))
+			return must(strconv.ParseFloat(words[len(words)-1], 64)), true
+		}
+	}
+	return 0, false
+}
+
+// printedBy runs a command in a folder, and returns what it has printed. The command must succeed.
+func printedBy(folder, name string, args ...string) string {
 	cmd := exec.Command(name, args...)
-	cmd.Stderr = os.Stderr
+	cmd.Dir, cmd.Stderr = folder, os.Stderr
 	return strings.TrimSpace(string(must(cmd.Output())))
 }

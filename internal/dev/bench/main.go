@@ -1,8 +1,8 @@
 // Command bench measures tracecheck, and prints the tables of docs/performance.md. Run it from the project's root, with
 // `make bench`.
 //
-// With -guard it only compares the ratios with those on that page, and fails if one is worse by
-// half. It never fails because of a time: times depend on the machine.
+// With -guard it only compares this build with the last release, which it builds and runs on the same machine. It fails if a row is
+// slower by half.
 package main
 
 import (
@@ -17,7 +17,7 @@ import (
 const program = "bin/tracecheck"
 
 func main() {
-	guarding := flag.Bool("guard", false, "fail if a ratio is worse by half than in "+page)
+	guarding := flag.Bool("guard", false, "fail if a row is slower by half than in the last release")
 	rows := flag.String("rows", "", "measure only the rows whose names match")
 	watched := flag.Int("watcher", 0, "in place of all else, measure the memory of a watcher up to so many lines, and fail if it is not flat")
 	flag.Parse()
@@ -34,7 +34,7 @@ func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 	}
 	var to sink = newTables()
 	if guarding {
-		to = &guard{text: string(must(os.ReadFile(page))), controls: controls{dir}}
+		to = &guard{control: buildControl(dir)}
 	}
 	// A child's peak memory starts at that of its parent. So run the commands while we are small.
 	for _, w := range allWorkloads() {
@@ -66,7 +66,7 @@ type sink interface {
 	end() (ok bool)
 }
 
-// tables makes the tables of the page. The guard reads their last columns.
+// tables makes the tables of the page. The guard of the next release reads the last column of the recordings.
 type tables struct{ workloads, routes, recordings table.Writer }
 
 func newTables() tables {
