@@ -29,7 +29,7 @@ func plainAppendProof(ops []*Op, work *meter) *Proof {
 		for ; len(writes) > 0 && writes[0].Call <= read.Return; writes = writes[1:] {
 			settled = max(settled, writes[0].Return)
 		}
-		if first != nil && i < len(reads)-1 { // only the last read can still show a loss
+		if first != nil && i < len(reads)-readsForLoss { // only the last reads can still show a loss
 			continue
 		}
 		missed := cmp.Or(missingPiece(read, calledAfter(appends, settled), work), longerRead(read, reads[:i], settled))
@@ -96,14 +96,12 @@ func longerRead(read *Op, earlier []*Op, settled int64) *Op {
 
 // isPieceLost is [isLost] for a value that appends have built. A later append replaces nothing.
 func isPieceLost(ops []*Op, p *Proof) bool {
-	var seen, replaced bool
-	for _, o := range ops {
-		shows := o.Kind == Read && strings.Contains(o.Value, p.Missed.Value)
-		if shows && o.Return >= p.Culprit.Call {
-			return false
-		}
-		seen = seen || shows
-		replaced = replaced || (o.Kind == Write || o.Kind == Swap) && o != p.Missed && o.Return >= p.Missed.Return
+	reads, wasRead := readsWithout(ops, p, func(value string) bool { return strings.Contains(value, p.Missed.Value) })
+	if len(reads) < readsForLoss {
+		return false
 	}
-	return !replaced || seen && p.Culprit.Value == ""
+	isReplaced := slices.ContainsFunc(ops, func(o *Op) bool {
+		return (o.Kind == Write || o.Kind == Swap) && o != p.Missed && o.Return >= p.Missed.Return
+	})
+	return !isReplaced || wasRead && allFindNothing(reads)
 }

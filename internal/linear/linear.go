@@ -61,7 +61,7 @@ type Anomaly string
 const (
 	Unordered Anomaly = ""                        // no order fits, and there is no better word for it
 	StaleRead Anomaly = "stale read"              // it returned a state that was already replaced
-	LostWrite Anomaly = "lost write"              // the same, and no later read shows what it has missed
+	LostWrite Anomaly = "lost write"              // the same in several reads, and no later read shows what they have missed
 	Unwritten Anomaly = "value that nobody wrote" // no operation that had begun, and did not fail, gives it
 )
 

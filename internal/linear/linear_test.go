@@ -195,7 +195,7 @@ func TestPlainNeedsNoSearch(t *testing.T) {
 	ops, little := inTurn(append(appends, read)...), Budget{Steps: 6000}
 	require.Equal(t, Result{}, Register(ops, "", little))
 	read.Value = strings.Replace(read.Value, "x2500 ", "", 1)
-	require.Equal(t, &Proof{Anomaly: LostWrite, Ops: []*Op{ops[2500], read}, Culprit: read, Missed: ops[2500]}, Register(ops, "", little).Proof)
+	require.Equal(t, &Proof{Anomaly: StaleRead, Ops: []*Op{ops[2500], read}, Culprit: read, Missed: ops[2500]}, Register(ops, "", little).Proof)
 
 	// Two pieces have changed places. Only a search finds that, and its verdict outlasts a proof that is too dear.
 	read.Value = strings.Replace(whole.String(), "x7 x8 ", "x8 x7 ", 1)
@@ -203,7 +203,7 @@ func TestPlainNeedsNoSearch(t *testing.T) {
 }
 
 // TestSeenAndGone: a write that was read and is then missing is lost, even if its own outcome was unknown. It is only a
-// stale read if it comes back.
+// stale read if it comes back, or if a single read has missed it.
 func TestSeenAndGone(t *testing.T) {
 	for _, kind := range []Kind{Write, Append, Add} {
 		for _, outcome := range []int64{0, Never} {
@@ -215,9 +215,23 @@ func TestSeenAndGone(t *testing.T) {
 				}
 				return Register(ops, "", ample).Proof.Anomaly
 			}
-			require.Equal(t, LostWrite, judge(), kind)
+			require.Equal(t, StaleRead, judge(), kind)
+			require.Equal(t, LostWrite, judge(&Op{Kind: Read}), kind)
+			require.Equal(t, StaleRead, judge(&Op{Kind: Read}, with()), kind)
 			require.Equal(t, StaleRead, judge(with()), kind)
-			require.Equal(t, LostWrite, judge(with(), &Op{Kind: Read}), kind)
+			require.Equal(t, StaleRead, judge(with(), &Op{Kind: Read}), kind)
+			require.Equal(t, LostWrite, judge(with(), &Op{Kind: Read}, &Op{Kind: Read}), kind)
 		}
 	}
+}
+
+// TestStaleReadsOfAReplacedValue: a server that lags finds the key empty twice, and the others go on with it.
+func TestStaleReadsOfAReplacedValue(t *testing.T) {
+	judge := func(last string) Anomaly {
+		ops := inTurn(&Op{Kind: Write, Value: "a"}, &Op{Kind: Read, Value: "a"}, &Op{Kind: Read}, &Op{Kind: Read},
+			&Op{Kind: Write, Value: "b"}, &Op{Kind: Read, Value: last})
+		return Register(ops, "", ample).Proof.Anomaly
+	}
+	require.Equal(t, StaleRead, judge("b"))
+	require.Equal(t, LostWrite, judge(""))
 }

@@ -163,17 +163,44 @@ func (t *timeline) writtenBy(value string, observer *Op) (by int64, grounds []*O
 	return write.Return, []*Op{write}, true
 }
 
-// isLost reports whether what the culprit of a stale read has missed never shows again. A later write leaves no way to
-// tell, unless the value had been read and the register was then empty.
-func isLost(ops []*Op, p *Proof) bool {
-	seen, written, other := false, int64(beforeAll), int64(beforeAll) // when the last write of it, and of another value, returned
+// readsForLoss is how many reads must miss a write before it is called lost. A single one may have asked a server that lags.
+const readsForLoss = 2
+
+// readsWithout returns the operations that have looked for what a proof's culprit has missed, after that was last seen. It returns
+// nil if it shows again. wasRead says whether any operation has found it.
+func readsWithout(ops []*Op, p *Proof, has func(value string) bool) (reads []*Op, wasRead bool) {
+	lastSeen := p.Missed.Return
 	for _, o := range ops {
-		value, observes := o.observed()
-		shows := observes && o.definite() && value == p.Missed.Value
-		if shows && o != p.Missed && o.Return >= p.Culprit.Call {
-			return false
+		if value, observes := o.observed(); observes && o.definite() {
+			reads = append(reads, o)
+			if has(value) {
+				lastSeen, wasRead = max(lastSeen, o.Return), true
+			}
 		}
-		seen = seen || shows
+	}
+	if lastSeen >= p.Culprit.Call {
+		return nil, wasRead
+	}
+	return slices.DeleteFunc(reads, func(o *Op) bool { return o.Call <= lastSeen }), wasRead
+}
+
+// allFindNothing reports whether the register was empty in each of some reads.
+func allFindNothing(reads []*Op) bool {
+	return !slices.ContainsFunc(reads, func(o *Op) bool {
+		value, _ := o.observed()
+		return value != ""
+	})
+}
+
+// isLost reports whether what the culprit of a stale read has missed never shows again, in several reads. A later write leaves no
+// way to tell, unless the value had been read and the register was empty from then on.
+func isLost(ops []*Op, p *Proof) bool {
+	reads, wasRead := readsWithout(ops, p, func(value string) bool { return value == p.Missed.Value })
+	if len(reads) < readsForLoss {
+		return false
+	}
+	written, other := int64(beforeAll), int64(beforeAll) // when the last write of it, and of another value, returned
+	for _, o := range ops {
 		switch {
 		case o.Kind == Read:
 		case o.Value == p.Missed.Value:
@@ -182,6 +209,5 @@ func isLost(ops []*Op, p *Proof) bool {
 			other = max(other, o.Return)
 		}
 	}
-	found, _ := p.Culprit.observed()
-	return written > other || written != beforeAll && seen && found == ""
+	return written > other || written != beforeAll && wasRead && allFindNothing(reads)
 }

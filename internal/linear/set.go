@@ -25,9 +25,7 @@ func Set(ops []*Op) Result {
 	reads := slices.DeleteFunc(slices.Clone(ops), func(o *Op) bool { return o.Kind != Read })
 	for _, read := range reads {
 		if proof := checkRead(read, elements, present); proof != nil {
-			if proof.Anomaly != LostWrite {
-				proof = cmp.Or(lostElement(present, reads), proof)
-			}
+			proof = cmp.Or(lostElement(present, reads), proof)
 			sortByCall(proof.Ops)
 			return Result{Proof: proof}
 		}
@@ -87,24 +85,21 @@ func checkRead(read *Op, elements map[string]*element, present []*element) *Proo
 		case e.witness.Return >= read.Call:
 			return &Proof{Ops: []*Op{e.witness, notBefore, read}, Culprit: read, Element: e.name}
 		default:
-			proof := &Proof{Anomaly: StaleRead, Ops: []*Op{e.witness, read}, Culprit: read, Missed: e.witness, Element: e.name}
-			if e.lastRead == nil || e.lastRead.Return < read.Call {
-				proof.Anomaly = LostWrite
-			}
-			return proof
+			return &Proof{Anomaly: StaleRead, Ops: []*Op{e.witness, read}, Culprit: read, Missed: e.witness, Element: e.name}
 		}
 	}
 	return nil
 }
 
-// lostElement finds an element that was in the set, and that no read has from some moment on. It returns nil if there is none.
+// lostElement finds an element that was in the set, and that several reads lack from some moment on, while none has it. It returns
+// nil if there is none.
 func lostElement(present []*element, reads []*Op) *Proof {
 	for _, e := range present {
 		last := e.witness.Return
 		if e.lastRead != nil {
 			last = max(last, e.lastRead.Return)
 		}
-		if later := calledAfter(reads, last); len(later) > 0 {
+		if later := calledAfter(reads, last); len(later) >= readsForLoss {
 			return &Proof{Anomaly: LostWrite, Ops: []*Op{e.witness, later[0]}, Culprit: later[0], Missed: e.witness, Element: e.name}
 		}
 	}

@@ -19,7 +19,7 @@ func TestRaftClient(t *testing.T) {
 	t.Run("refused-snapshot", func(t *testing.T) { refusesSnapshot(t, example) })
 	checker := build(t)
 	for _, c := range []struct{ script, setting, says string }{
-		{"missed-voters", "CLEAN_AT_ONCE=false", "violation M09 .*n0 won term 3 with the voters of entry 0.*violation H09 .*lost write"},
+		{"missed-voters", "CLEAN_AT_ONCE=false", "violation M09 .*n0 won term 3 with the voters of entry 0.*violation H09 .*stale read"},
 		{"no-last-epoch", "CLEAN_AT_ONCE=true", "alarm A07 .*n0 ended by itself.*Log doesn't have a last fetch epoch"},
 	} {
 		t.Run(c.script, func(t *testing.T) {
