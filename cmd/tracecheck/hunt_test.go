@@ -84,3 +84,21 @@ func TestHuntEndsItsChildren(t *testing.T) {
 		p.until(func() bool { return !slices.ContainsFunc(pids, runs) })
 	}
 }
+
+func TestProgressKeepsItsLastPart(t *testing.T) {
+	const done, doing = "5s of 1m0s: 12 leaders", "run 17"
+	for width, want := range map[int]string{
+		79: "5s of 1m0s: 12 leaders; now: run 17",
+		26: "5s of 1m0s...; now: run 17",
+		12: "run 17",
+		2:  "17",
+	} {
+		require.Equal(t, want, progressLine(done, doing, width))
+	}
+}
+
+func TestWorkersMustBePositive(t *testing.T) {
+	var said bytes.Buffer
+	require.Equal(t, 2, run(newInterrupt(), []string{"hunt", "--workers", "0", "--", "raft"}, nil, io.Discard, &said))
+	require.Contains(t, said.String(), "--workers must be at least 1")
+}
