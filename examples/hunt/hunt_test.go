@@ -33,6 +33,11 @@ func TestHunts(t *testing.T) {
 			t.Fatal(r.text)
 		}
 	})
+	t.Run("the stale read of etcd", func(t *testing.T) {
+		if r := hunt(t, bin, "--replay", "etcd/testdata/stale-read.json", "--", bin+"etcd"); !r.isStaleRead() {
+			t.Fatal(r.text)
+		}
+	})
 	for i := range *runs {
 		t.Run(fmt.Sprint("hashicorp ", i), func(t *testing.T) {
 			t.Parallel()
@@ -42,8 +47,8 @@ func TestHunts(t *testing.T) {
 			t.Run(fmt.Sprint(name, " ", i), func(t *testing.T) {
 				t.Parallel()
 				r := hunt(t, bin, append([]string{"--for", duration.String(), "--nodes", fmt.Sprint(3 + i%2*2)}, args...)...)
-				if strings.HasPrefix(name, "etcd") && r.isDeadlockOfEtcd() {
-					t.Log("the hunt has met the library's deadlock:", r.text)
+				if strings.HasPrefix(name, "etcd") && (r.isDeadlockOfEtcd() || r.isStaleRead()) {
+					t.Log("the hunt has met a known fault of the library:", r.text)
 				} else if r.Verdict != "conforms" {
 					t.Fatal(r.text)
 				}
@@ -76,6 +81,11 @@ type report struct {
 // isDeadlockOfEtcd reports whether a hunt has found the fault of etcd-io/raft that README.md describes.
 func (r report) isDeadlockOfEtcd() bool {
 	return r.Verdict == "inconclusive" && strings.Contains(r.text, "is no voter in its own configuration, and does not campaign")
+}
+
+// isStaleRead reports whether the first finding is a stale read, which etcd-io/raft serves before 3.7.
+func (r report) isStaleRead() bool {
+	return r.breaks("H09") && strings.Contains(r.text, "stale read: ")
 }
 
 // breaks reports whether the first finding is of some rule.

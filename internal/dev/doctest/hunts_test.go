@@ -45,6 +45,10 @@ func TestHunts(t *testing.T) {
 				require.Regexp(t, "(?m)^inconclusive: .* is no voter in its own configuration, and does not campaign", out)
 				return
 			}
+			if status == 1 && strings.Contains(command, "bin/etcd") { // the library's stale read, likewise
+				require.Regexp(t, "(?m)^violation H09 linearizable: stale read", out)
+				return
+			}
 			require.Zero(t, status, out)
 			require.Regexp(t, "(?m)^conforms: ", out)
 			if slices.Contains(args, "junit=hunt.xml") {

@@ -9,6 +9,7 @@ type Bug string
 const (
 	LogNotStored    Bug = "log-not-stored"     // a restart loses the entries
 	VoteNotStored   Bug = "vote-not-stored"    // a restart loses the vote
+	TermNotStored   Bug = "term-not-stored"    // a new term is stored only with the next vote or entries
 	VoteErased      Bug = "vote-erased"        // a leader's request clears the vote of the same term
 	LongerLogWins   Bug = "longer-log-wins"    // a voter compares logs by their length
 	LateVote        Bug = "late-vote"          // a candidate counts the votes of earlier terms
@@ -47,7 +48,7 @@ var FurtherBugs = []Bug{VoteNotSynced, LogNotSynced, RenameNotSynced, HalfOfJoin
 
 // Bugs lists those that network faults and restarts bring out.
 var Bugs = []Bug{
-	LogNotStored, VoteNotStored, VoteErased, LongerLogWins, LateVote, ObeysOldLeader, PrevTermIgnored, AlwaysTruncates,
+	LogNotStored, VoteNotStored, TermNotStored, VoteErased, LongerLogWins, LateVote, ObeysOldLeader, PrevTermIgnored, AlwaysTruncates,
 	MatchFromOwnLog, Figure8, LocalRead, SnapshotTermLost, StaleSnapshot,
 	OldAcknowledgement, LateRejection, SnapshotKeepsTail, AcknowledgesWholeLog,
 }

@@ -125,7 +125,9 @@ func (s *server) handle(m envelope) {
 			s.resetTimer()
 		}
 		s.role, s.leader, s.Term, s.Vote = follower, "", h.Term, ""
-		s.saveVote()
+		if !s.has(TermNotStored) {
+			s.saveVote()
+		}
 	}
 	switch from := (origin{m.Src, h.ID}); h.Type {
 	case "init":

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -20,11 +22,12 @@ type checks struct {
 	checkedAt  time.Duration
 	checkedFor int64 // the size of the files then
 
-	crashed    bool   // a server has ended by itself
-	stalled    bool   // the cluster did not recover
-	finding    string // the id of the gravest rule that is broken, or one of the two below; empty if there is none
-	proved     bool   // that is a violation or an alarm
-	foundAfter int    // how many steps it took; not positive if it took all
+	crashed    bool           // a server has ended by itself
+	stalled    bool           // the cluster did not recover
+	finding    string         // the id of the gravest rule that is broken, or one of the two below; empty if there is none
+	anomaly    linear.Anomaly // of a history, such as "stale read"; empty for any other finding
+	proved     bool           // that is a violation or an alarm
+	foundAfter int            // how many steps it took; not positive if it took all
 	passed     bool
 }
 
@@ -63,6 +66,21 @@ func provesFault(r *report.Report) bool {
 	return r.Summary.Verdict == replay.Violation || r.Summary.Verdict == replay.Alarm
 }
 
+// anomalyOf returns the kind of a finding in a history, with which its message begins.
+func anomalyOf(f *report.Finding) linear.Anomaly {
+	for _, kind := range []linear.Anomaly{linear.StaleRead, linear.LostWrite, linear.Unwritten} {
+		if strings.HasPrefix(f.Message, string(kind)) {
+			return kind
+		}
+	}
+	return ""
+}
+
+func showsLostWrite(r *report.Report) bool {
+	f := gravest(r.Findings)
+	return provesFault(r) && f != nil && anomalyOf(f) == linear.LostWrite
+}
+
 // beginCheck starts a check if one is due. Each reads the files from their start, so it waits until they have grown by a
 // fifth. All checks together then cost six times as much as the last one.
 func (r *run) beginCheck() {
@@ -78,7 +96,11 @@ func (r *run) beginCheck() {
 func (r *run) takeCheck(reports []*report.Report) {
 	r.cancel()
 	r.checked, r.situations = nil, report.SituationsOf(reports)
-	if slices.ContainsFunc(reports, provesFault) {
+	switch {
+	case slices.ContainsFunc(reports, showsLostWrite): // a server that lags may have served those reads, so the run ends by reading back
+		r.spareWrittenKeys()
+		r.due = min(r.due, r.now())
+	case slices.ContainsFunc(reports, provesFault):
 		r.giveUp("the hunt stopped early, at its first finding") // this prevents a pass if the whole trace does not confirm it
 	}
 }
@@ -106,7 +128,7 @@ func (r *run) checkOnce() {
 	var cited citations
 	for _, checked := range reports {
 		if f := gravest(checked.Findings); f != nil && !r.proved {
-			r.finding, r.proved = f.Rule.ID, provesFault(checked)
+			r.finding, r.anomaly, r.proved = f.Rule.ID, anomalyOf(f), provesFault(checked)
 			r.foundAfter = slices.IndexFunc(r.linesAtStep, func(p lineCounts) bool { return p.isAfter(f) })
 			cited = citationsOf(f)
 		}

@@ -22,11 +22,14 @@ type clients struct {
 	lastValue int              // that any of them writes
 	highest   int              // of the clients
 
+	openWrites int // those whose outcome is unknown, and all changes of the voters, since these get no answer
+
 	busy      bool // clients call at random, beside those of a scene
 	calling   bool // the timer for their next call is set
 	key       int  // the current one
 	keyCalls  int
 	latest    [keys]int  // the value that each was last seen to have
+	differs   [keys]bool // its last read has found another
 	unread    [keys]bool // no read has begun and succeeded since its last successful write
 	writtenAt [keys]int  // lastID when that write succeeded
 	lastWrite int        // the id of the latest write that has succeeded
@@ -90,6 +93,15 @@ func (c *clients) newKey() int {
 	return c.key
 }
 
+// spareWrittenKeys turns to a key that was never written, if there is one, so that further calls hide no loss.
+func (c *clients) spareWrittenKeys() {
+	for range keys {
+		if !c.tried[c.newKey()] {
+			return
+		}
+	}
+}
+
 // call begins an operation. Clients reach every server that runs, whatever the network between the servers does.
 func (r *run) call(node string, f script.Verb, key int) *call {
 	r.flush()
@@ -119,6 +131,9 @@ func (r *run) invoke(step script.Step) {
 		c.value, body = []int{c.Old, c.Value}, fmt.Appendf(body, `,"from":%d,"to":%d`, c.Old, c.Value)
 	}
 	r.calls[c.name()], r.lastCall = c, c
+	if c.Do != read {
+		r.openWrites++
+	}
 	r.tried[c.Key] = r.tried[c.Key] || c.Do == write
 	r.recordCall(c, "invoke")
 	r.give(r.servers[c.Server].life, r.envelope(c.name(), c.Server, append(body, '}')))
@@ -169,6 +184,7 @@ func (r *run) succeeded(c *call, value gjson.Result) {
 	if c.Do == read {
 		c.value = json.RawMessage(cmp.Or(value.Raw, "null"))
 		r.unread[c.Key] = r.unread[c.Key] && c.id <= r.writtenAt[c.Key]
+		r.differs[c.Key] = value.Int() != int64(r.latest[c.Key])
 		r.tell("answers the read of step %d with %s", r.numberOf(c.ID), c.value)
 	} else {
 		r.latest[c.Key], r.lastWrite = c.Value, max(r.lastWrite, c.id)
@@ -184,6 +200,9 @@ func (r *run) complete(c *call, result string) {
 	delete(r.calls, c.name())
 	if result != "info" {
 		r.free = append(r.free, c.client)
+		if c.Do != read {
+			r.openWrites--
+		}
 	}
 	r.recordCall(c, result)
 }
@@ -242,5 +261,6 @@ func (r *run) readBack() bool {
 		}
 	}
 	r.callEach(read, written)
+	r.callEach(read, slices.DeleteFunc(written, func(key int) bool { return !r.differs[key] })) // one read cannot prove a loss
 	return !slices.Contains(r.unread[:], true)
 }

@@ -171,6 +171,7 @@ func TestScenesFindTheirBugs(t *testing.T) {
 	}{
 		toyraft.LogNotStored:     {"restart-all", []string{"V10", "V03", "I04"}},
 		toyraft.VoteNotStored:    {"rivals-and-restart", []string{"V01"}},
+		toyraft.TermNotStored:    {"restart-without-vote", []string{"I06"}},
 		toyraft.VoteErased:       {"rivals", []string{"V01"}},
 		toyraft.LongerLogWins:    {"longer-older-log", []string{"V03"}},
 		toyraft.LateVote:         {"late-to-candidate", []string{"V07"}},

@@ -26,16 +26,24 @@ func (w *walker) endPartition() {
 }
 
 // reconnectIsolated ends the isolation of a server. Its state is now as stale as it will get, so it usually gets a client's read first,
-// and then a few of the messages that it has missed. If it still acts as leader, it gets old acknowledgements instead.
+// and then a few of the messages that it has missed. If it still acts as leader, it gets old acknowledgements instead. Sometimes it
+// gets a stretch of its old input in place of either.
 func (w *walker) reconnectIsolated() {
 	name := w.isolated
 	if w.isolated = ""; name == "" {
 		return
 	}
-	if w.servers[name].frozen = false; w.happens(oddsOfPlainReconnect) {
+	for _, s := range w.servers {
+		s.frozen = false
+	}
+	if w.happens(oddsOfPlainReconnect) {
 		return
 	}
 	w.call(name, read, w.lastKey)
+	if !w.Ordered && w.happens(oddsOfEchoAtReconnect) {
+		w.echo(name)
+		return
+	}
 	held := slices.DeleteFunc(slices.Clone(w.lost), func(m *message) bool { return m.to != name || m.number < w.heldFrom })
 	if w.isLeading(name) { // a message of a later term would make it step down
 		held = w.lateFor(name, 0, func(m *message) bool { return m.is(ack, heartbeatAck) && m.agrees })
@@ -59,12 +67,20 @@ func (w *walker) cutOff(name string) (side []string) {
 	if w.happens(oddsOfCompanyPerServer * float64(len(w.names))) {
 		side = append(side, w.besides(name)[:int(w.between(1, float64(len(w.names))/2))]...)
 	}
+	if voters := w.servers[name].voters; slices.Contains(voters, name) && len(voters) < len(w.names) && w.happens(oddsOfLearnersAsCompany) {
+		side = append(w.besides(voters...), name) // the voters need none of them, but it may count them
+	}
 	fault, links := cutOffText(side), []rule{apart(side...)}
 	if w.happens(oddsOfNoInput) {
 		fault, links = fmt.Sprintf("%s, and let %s receive nothing", fault, name), append(links, func(m *message) bool { return m.to != name })
 	}
 	w.partition(fault, links...)
-	w.isolated, w.heldFrom, w.servers[name].frozen = name, w.count, w.happens(oddsOfFrozenTimers)
+	w.isolated, w.heldFrom = name, w.count
+	if w.happens(oddsOfFrozenTimers) {
+		for _, member := range side {
+			w.servers[member].frozen = true
+		}
+	}
 	if len(w.inFlight) > 0 {
 		w.heldFrom = w.inFlight[0].number
 	}
@@ -172,8 +188,13 @@ func (w *walker) kill(name string) {
 // exposeState makes a restarted server show what it has kept, before a leader can repair it: its vote to earlier candidates, and
 // its term and its log in a campaign.
 func (w *walker) exposeState(name string) {
-	w.deliverAll(w.lateFor(name, 0, func(m *message) bool { return m.is(ask) && m.term == w.servers[name].term }))
+	w.repeatVoteRequests(name)
 	pick(w.run, []injector{(*walker).forceTimeout, (*walker).forceTimeout, (*walker).favourCandidate, (*walker).deliverLate})(w, name)
+}
+
+// repeatVoteRequests lets the candidates of a server's term ask it again, which shows whether it still knows its vote.
+func (w *walker) repeatVoteRequests(name string) {
+	w.deliverAll(w.lateFor(name, 0, func(m *message) bool { return m.is(ask) && m.term == w.servers[name].term }))
 }
 
 // killMany is rare, because a start costs as much as many steps.

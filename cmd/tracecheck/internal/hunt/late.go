@@ -118,14 +118,7 @@ func (w *walker) misleadLeader(name string) {
 	for range writes {
 		w.call(name, write, w.newKey())
 	}
-	for turns := 0; turns < (writes+2)*3*len(w.names) && !w.stopped; turns++ {
-		if w.collect(); len(w.inFlight) == 0 {
-			break
-		}
-		if m := take(&w.inFlight, 0); w.isConnected(m) {
-			w.perform(m.delivery(), m)
-		}
-	}
+	w.settle((writes + 2) * 3)
 	w.deliverAll(w.oldAcknowledgements(name))
 	w.forceTimeout(name) // its next heartbeat shows what it has committed
 	w.healAt = max(w.healAt, len(w.steps)+4*len(w.names))

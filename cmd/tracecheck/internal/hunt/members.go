@@ -57,6 +57,7 @@ func (r *run) command(step script.Step) {
 		body["node"] = step.Nodes[0]
 	} else {
 		body["voters"] = step.Nodes
+		r.openWrites++
 	}
 	r.note("ask %s to %s", step.Server, commandText(step))
 	r.give(r.servers[step.Server].life, r.envelope(initClient, step.Server, encode(body)))

@@ -24,6 +24,7 @@ type message struct {
 	name             script.Message
 	traceLine        uint64 // where it is recorded as sent
 	arrived          bool
+	mayCarryWrite    bool     // so it must not arrive twice; see forwards.go
 	request          *request // that it answers; nil if it names none
 
 	// As the adapter for RPCs reads it.
@@ -117,6 +118,7 @@ func (r *run) sent(m *message) {
 	r.remember(m)
 	m.address()
 	r.noteSent(m)
+	r.noteForward(m)
 	r.tellSent(m)
 	r.outbox = append(r.outbox, m)
 	if mistake != "" { // such a trace cannot pass. The delay lets it show the other messages that need a header
@@ -202,7 +204,7 @@ func (r *run) mayArrive(m *message) bool {
 	case r.Ordered:
 		return m.number > r.lastArrived[m.link()] && m.receiver == l
 	}
-	return !m.arrived || !m.is(spec.NoMessage) // a forwarded write would take effect twice
+	return !m.arrived || !m.mayCarryWrite
 }
 
 // arrive performs a delivery. The trace calls it late if the receiver has got anything newer before.

@@ -13,10 +13,11 @@ type odds struct {
 
 	call         float64 // of a client's call, when no message is in flight
 	earlyTimeout float64 // that a server times out ahead of its turn, when no message is in flight
+	read         float64 // that a follower is asked for a key that was just written. 0 also turns off the reads at new leaders
 	change       float64 // that a call is a change of the voters
 	transfer     float64 // that a call is a transfer of the leadership
 
-	crashInOverwrite float64 // that a server is killed while it replaces entries, or just after
+	crashInOverwrite float64 // that a server is killed while it replaces entries or its term, or just after
 	crashUnsynced    float64 // that a server is killed if it speaks before it has synced
 
 	loss      float64 // that a message is lost
@@ -31,6 +32,7 @@ const (
 	walksWithTransfers     = 0.35
 	walksWithKills         = 0.7
 	walksWithUnsyncedKills = 0.5
+	walksWithReads         = 0.6 // a Raft that reads through its log never shows a leader without an entry of its own in those
 )
 
 // The odds that are the same in every walk.
@@ -42,14 +44,19 @@ const (
 	oddsToReadAtOldLeader = 0.6 // when another server has answered a client
 	oddsToSwapSides       = 0.3 // when the majority has elected a leader
 
-	oddsOfCompanyPerServer = 0.12 // that a server is not cut off alone
-	oddsOfNoInput          = 0.15 // that it does not even hear its own side
-	oddsOfFrozenTimers     = 0.6  // while it is cut off
-	oddsToShrinkToOwnSide  = 0.6  // that a leader which is cut off tries to make its side the voters
+	oddsOfCompanyPerServer  = 0.12 // that a server is not cut off alone
+	oddsOfLearnersAsCompany = 0.5  // that it is cut off with all servers that do not vote
+	oddsOfNoInput           = 0.15 // that it does not even hear its own side
+	oddsOfFrozenTimers      = 0.6  // while it is cut off
+	oddsToShrinkToOwnSide   = 0.6  // that a leader which is cut off tries to make its side the voters
 
-	oddsOfPlainReconnect = 0.25 // that an isolated server gets neither a read nor old messages first
-	oddsOfReverseOrder   = 0.3  // of those old messages
-	oddsOfReadInBetween  = 0.3  // after each of them
+	oddsOfPlainReconnect  = 0.25 // that an isolated server gets neither a read nor old messages first
+	oddsOfEchoAtReconnect = 0.3  // see [walker.echo]
+	oddsOfReverseOrder    = 0.3  // of those old messages
+	oddsOfReadInBetween   = 0.3  // after each of them
+
+	oddsOfEcho         = 0.5 // after a read at a deposed leader
+	oddsToHoldReadOpen = 0.7 // see [walker.holdReadOpen]
 
 	oddsToIsolateInTransfer = 0.5
 	oddsOfOneLateKind       = 0.6  // see [walker.deliverLate]
@@ -77,6 +84,9 @@ func (r *run) drawOdds() (o odds) {
 	if !r.Ordered {
 		o.loss = r.between(0.001, 0.2)
 		o.duplicate = r.between(0.002, 0.1)
+	}
+	if r.happens(walksWithReads) {
+		o.read = r.between(0.1, 0.6)
 	}
 	o.late = r.between(0.05, 0.8)
 	o.reorder = r.between(0.02, 1)

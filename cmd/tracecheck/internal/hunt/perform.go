@@ -31,6 +31,7 @@ func (r *run) perform(step script.Step, m *message) bool {
 	if step.Do != script.Deliver {
 		s.inputLine = r.record.trace.lines
 	}
+	s.beginStep(step, m, s.life.wake <= r.elapsed)
 	switch sent := r.count; step.Do {
 	case script.Tick:
 		if r.tick(s.life, 0); r.count > sent {

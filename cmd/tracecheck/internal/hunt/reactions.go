@@ -8,8 +8,10 @@ import (
 // reactions let a walk cause a fault at a server just when that has done something rare, such as winning an election or replacing
 // entries. Such moments are dangerous, and too short to be hit by chance.
 type reactions struct {
-	received    *message        // in the current step; nil if that is no delivery
-	logs        map[string]tail // by server
+	received    *message          // in the current step; nil if that is no delivery
+	logs        map[string]tail   // by server
+	votedIn     map[string]uint64 // by server: the highest term in which it has campaigned or granted a vote
+	followedIn  map[string]uint64 // by server: the highest term in which it has accepted a request of a leader
 	hasLed      map[*life]bool
 	seen        map[eventKind]int
 	usualFaults map[eventKind][]injector // what this walk did the last time, since many bugs need the same fault several times
@@ -32,6 +34,7 @@ type eventKind struct {
 	leads, reconfigures, answers bool   // it has begun to lead, has begun to use other voters, or has answered a client
 	grows, overlaps              bool   // it has got new entries, or a new leader's entries where it had some
 	shortens                     bool   // those end before its own did
+	follows, hasVoted            bool   // it has accepted its first request of a term's leader, and had voted in that term
 	hasLedBefore                 bool   // it begins to lead, or its entries overlap, and it has led before in this life
 	unsynced                     string // see [power.Disk.Unsynced]
 }
@@ -43,7 +46,10 @@ func (h eventKind) changesServer() bool {
 }
 
 func newReactions() reactions {
-	return reactions{logs: map[string]tail{}, hasLed: map[*life]bool{}, seen: map[eventKind]int{}, usualFaults: map[eventKind][]injector{}}
+	return reactions{
+		logs: map[string]tail{}, votedIn: map[string]uint64{}, followedIn: map[string]uint64{}, hasLed: map[*life]bool{},
+		seen: map[eventKind]int{}, usualFaults: map[eventKind][]injector{},
+	}
 }
 
 // stepAndReact takes an ordinary step. The rarer such a step has been, the likelier a fault follows.
@@ -60,10 +66,7 @@ func (w *walker) stepAndReact() {
 	if w.collect(); h == (eventKind{}) {
 		return
 	}
-	if h.answers && name != w.isolated && w.isLeading(w.isolated) && w.happens(oddsToReadAtOldLeader) {
-		w.call(w.isolated, read, w.lastKey)
-		w.forceTimeout(w.isolated) // its next heartbeat may confirm the read
-	}
+	w.readWhereStale(name, h)
 	w.seen[h]++
 	rarity := min(rareShare*float64(len(w.steps)+firstSteps)/float64(w.seen[h]), 1)
 	// With three servers, the new leader and the isolated server would be a majority.
@@ -75,6 +78,11 @@ func (w *walker) stepAndReact() {
 		w.misleadLeader(name)
 	case h.leads && maySwapSides && w.happens(oddsToSwapSides):
 		w.swapSides(name)
+	case h.follows && !h.hasVoted && w.happens(w.odds.crashInOverwrite):
+		w.restart(name)
+		w.forceTimeout(name) // before a vote or an entry can store its term
+	case h.follows && h.hasVoted && w.happens(w.odds.late):
+		w.repeatVoteRequests(name)
 	case h.shortens && w.happens(w.odds.crashInOverwrite):
 		w.kill(name)
 		w.servers[name].life.damaged = true
@@ -123,6 +131,13 @@ func (w *walker) observeStep() (name string, h eventKind) {
 // observeSend adds to the kind of a step what one of the messages that the server has sent shows of its log.
 func (w *walker) observeSend(name string, m *message, h *eventKind) {
 	h.sent, h.agrees = m.name.Kind, m.agrees
+	switch {
+	case m.is(ask, vote) && m.agrees:
+		w.votedIn[name] = max(w.votedIn[name], m.term)
+	case m.is(ack) && m.agrees && m.term > w.followedIn[name]:
+		w.followedIn[name] = m.term
+		h.follows, h.hasVoted = true, w.votedIn[name] == m.term
+	}
 	if accepts := m.is(ack, installed) && m.agrees; accepts && w.received != nil {
 		m = w.received // the request says which entries the server has taken
 	}

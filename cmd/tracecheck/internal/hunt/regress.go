@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
+	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -59,6 +60,9 @@ func isDelivery(s script.Step) bool { return s.Do == script.Deliver }
 func (h *hunt) regress(ctx context.Context) (*Outcome, error) {
 	s := *h.script
 	r, replays := h.playUntilFailure(ctx, s)
+	if r.anomaly == linear.LostWrite {
+		r = h.lookForWrite(ctx, s, r)
+	}
 	switch {
 	case !r.fails(s):
 		r = h.playScript(ctx, s, (*run).recoverFromScript)
@@ -72,6 +76,17 @@ func (h *hunt) regress(ctx context.Context) (*Outcome, error) {
 	o.note("replay", "%d of %s still applied; the script was played %s", len(r.story), prose.Plural(len(s.Steps), "step"), prose.Plural(replays, "time"))
 	o.noteOtherFinding(r)
 	return o, cmp.Or(err, s.Save(o.Script))
+}
+
+// lookForWrite is for a replay that ends with reads which miss a write. All of them may have asked a server that lags. So it plays the
+// script again, heals the cluster and reads the keys back. It returns that run if the write is still there, and otherwise lost.
+func (h *hunt) lookForWrite(ctx context.Context, s script.Script, lost *run) *run {
+	healed := h.playScript(ctx, s, (*run).spareWrittenKeys, (*run).finish)
+	if healed.anomaly != linear.StaleRead {
+		healed, lost = lost, healed
+	}
+	lost.discard()
+	return healed
 }
 
 // noteOtherFinding says so if a replay has broken another rule than its script once did. One bug often breaks several.

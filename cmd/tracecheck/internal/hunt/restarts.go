@@ -28,7 +28,9 @@ func restartUnderLoad(s *stage) {
 func restartWithoutVote(s *stage) {
 	next := s.depose(0).from
 	s.connect()
-	s.use(next, write, write)
+	if s.happens(0.5) { // a server may store its term only together with entries
+		s.use(next, write, write)
+	}
 	s.wait(0.5)
 	s.cutOff(s.first)
 	s.reboot(s.first)

@@ -28,8 +28,10 @@ const reproductions, confirmations, checkReplays, measuringReplays = 10, 4, 3, 2
 
 func (r *run) canShrink() bool { return r.err == nil && r.finding != "" && r.finding != unfinishedRun }
 
-// shows reports whether a run has the finding of another.
-func (r *run) shows(found *run) bool { return r.finding == found.finding && r.proved == found.proved }
+// shows reports whether a run has the finding of another. One rule covers stale reads and lost writes, but their causes lie far apart.
+func (r *run) shows(found *run) bool {
+	return r.finding == found.finding && r.anomaly == found.anomaly && r.proved == found.proved
+}
 
 // shrunk is what remains of a run. If no replay has shown its finding, it is the run itself, which has no story.
 type shrunk struct {

@@ -24,7 +24,7 @@ func (r *run) explore() {
 		end = started + r.length
 		r.due = end
 	}
-	for !r.stopped && r.now() < end && (!r.virtual || time.Since(r.began) < r.length) {
+	for r.hasTime() && r.now() < end && (!r.virtual || time.Since(r.began) < r.length) {
 		switch r.Faults {
 		case Partitions:
 			r.partitionAtRandom()

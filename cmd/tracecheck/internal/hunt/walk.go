@@ -8,8 +8,8 @@ import (
 )
 
 // This file has the random walk, one of the ways to drive a run. Each turn delivers or loses a message, makes a client's call, or lets
-// time pass, and sometimes injects a fault. injectors.go has the faults, odds.go the probabilities, and reactions.go the faults that
-// follow a rare event.
+// time pass, and sometimes injects a fault. injectors.go has the faults, odds.go the probabilities, reactions.go the faults that
+// follow a rare event, and reads.go the reads that may be stale.
 
 // walker chooses each step of a run at random. It needs the virtual clock, because it does not wait for timers.
 type walker struct {
@@ -24,6 +24,7 @@ type walker struct {
 	injectors []injector // those of this walk; a frequent one is listed several times
 	odds      odds
 	reactions
+	readers
 }
 
 // A walk has about stepsPerServer steps for each server. A restart costs as much time as restartSteps of them.
@@ -48,6 +49,7 @@ func (r *run) walk() {
 
 func newWalker(r *run) *walker {
 	w := &walker{run: r, reactions: newReactions(), odds: r.drawOdds()}
+	w.askedIn = map[string]uint64{}
 	o := &w.odds
 	// Each walk leaves out some faults altogether, and favours others.
 	offer := func(possible bool, injectors ...injector) {
@@ -155,6 +157,18 @@ func (w *walker) step() (name string) {
 }
 
 func (w *walker) isConnected(m *message) bool { return w.passes == nil || w.passes(m) }
+
+// settle delivers the messages in flight that can arrive, and those that follow from them, up to some number for each server.
+func (w *walker) settle(perServer int) {
+	for range perServer * len(w.names) {
+		if w.collect(); len(w.inFlight) == 0 {
+			return
+		}
+		if m := take(&w.inFlight, 0); w.isConnected(m) {
+			w.perform(m.delivery(), m)
+		}
+	}
+}
 
 // recentPosition returns a position in a list, more often one near its end.
 func (w *walker) recentPosition(length int) int {
