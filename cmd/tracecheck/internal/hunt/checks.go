@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -22,12 +21,12 @@ type checks struct {
 	checkedAt  time.Duration
 	checkedFor int64 // the size of the files then
 
-	crashed    bool           // a server has ended by itself
-	stalled    bool           // the cluster did not recover
-	finding    string         // the id of the gravest rule that is broken, or one of the two below; empty if there is none
-	anomaly    linear.Anomaly // of a history, such as "stale read"; empty for any other finding
-	proved     bool           // that is a violation or an alarm
-	foundAfter int            // how many steps it took; not positive if it took all
+	crashed    bool   // a server has ended by itself
+	stalled    bool   // the cluster did not recover
+	finding    string // the id of the gravest rule that is broken, or one of the two below; empty if there is none
+	anomaly    string // of a history, such as "stale read"; empty for any other finding
+	proved     bool   // that is a violation or an alarm
+	foundAfter int    // how many steps it took; not positive if it took all
 	passed     bool
 }
 
@@ -35,6 +34,13 @@ type checks struct {
 const (
 	noProgress    = "no progress"
 	unfinishedRun = "unfinished"
+)
+
+// The kinds of findings in a history.
+const (
+	staleRead      = "stale read"
+	lostWrite      = "lost write"
+	unwrittenValue = "value that nobody wrote"
 )
 
 // future yields the result of another goroutine. If that has panicked, so does the function, where the servers are ended first.
@@ -67,9 +73,9 @@ func provesFault(r *report.Report) bool {
 }
 
 // anomalyOf returns the kind of a finding in a history, with which its message begins.
-func anomalyOf(f *report.Finding) linear.Anomaly {
-	for _, kind := range []linear.Anomaly{linear.StaleRead, linear.LostWrite, linear.Unwritten} {
-		if strings.HasPrefix(f.Message, string(kind)) {
+func anomalyOf(f *report.Finding) string {
+	for _, kind := range []string{staleRead, lostWrite, unwrittenValue} {
+		if strings.HasPrefix(f.Message, kind) {
 			return kind
 		}
 	}
@@ -78,7 +84,7 @@ func anomalyOf(f *report.Finding) linear.Anomaly {
 
 func showsLostWrite(r *report.Report) bool {
 	f := gravest(r.Findings)
-	return provesFault(r) && f != nil && anomalyOf(f) == linear.LostWrite
+	return provesFault(r) && f != nil && anomalyOf(f) == lostWrite
 }
 
 // beginCheck starts a check if one is due. Each reads the files from their start, so it waits until they have grown by a

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
-	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -60,7 +59,7 @@ func isDelivery(s script.Step) bool { return s.Do == script.Deliver }
 func (h *hunt) regress(ctx context.Context) (*Outcome, error) {
 	s := *h.script
 	r, replays := h.playUntilFailure(ctx, s)
-	if r.anomaly == linear.LostWrite {
+	if r.anomaly == lostWrite {
 		r = h.lookForWrite(ctx, s, r)
 	}
 	switch {
@@ -82,7 +81,7 @@ func (h *hunt) regress(ctx context.Context) (*Outcome, error) {
 // script again, heals the cluster and reads the keys back. It returns that run if the write is still there, and otherwise lost.
 func (h *hunt) lookForWrite(ctx context.Context, s script.Script, lost *run) *run {
 	healed := h.playScript(ctx, s, (*run).spareWrittenKeys, (*run).finish)
-	if healed.anomaly != linear.StaleRead {
+	if healed.anomaly != staleRead {
 		healed, lost = lost, healed
 	}
 	lost.discard()
