@@ -13,7 +13,7 @@ import (
 type forwarder struct {
 	gotWrite   bool // from a client, or in a message that may carry one
 	holdsWrite bool // it has got one in this step, or has sent neither entries nor an unknown message since
-	defers     bool // it has once kept a write beyond the step that brought it, so a timer may send one
+	defers     bool // it has once kept a write beyond the step that brought it, so it may have a queue
 
 	// In the current step.
 	onlyReads bool // its input is no reason to send an older write
@@ -35,8 +35,9 @@ func (f *forwarder) beginStep(step script.Step, m *message, isOverdue bool) {
 		if m.mayCarryWrite {
 			f.gotWrite, f.holdsWrite = true, true
 		}
-		// An acknowledgement goes to a leader, which has nobody to forward to. It may confirm a read.
-		f.onlyReads = m.is(spec.NoMessage) || m.is(ack, heartbeatAck) && m.agrees
+		mayConfirmRead := m.is(ack, heartbeatAck) && m.agrees // it goes to a leader, which has nobody to forward to
+		mayBeRead := m.is(spec.NoMessage) && !f.defers        // an answer may let a server send the next request in its queue
+		f.onlyReads = mayConfirmRead || mayBeRead
 	}
 	if f.defers && isOverdue {
 		f.onlyReads = false

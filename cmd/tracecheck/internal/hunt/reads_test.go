@@ -50,6 +50,7 @@ func TestWhatMayCarryAWrite(t *testing.T) {
 		"it waits for a leader":           {"write", "+heartbeat"},
 		"it goes in a batch with a read":  {"write", "+read"},
 		"its timer fires in a later read": {"write", "+read", "+overdue read"},
+		"it is next in a queue":           {"write", "+read", "+forwarded read"},
 		"it is retried":                   {"+write", "+tick"},
 		"it is a change of the voters":    {"+change"},
 	} {
