@@ -23,7 +23,8 @@ func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
 	if m.quiet {
 		return
 	}
-	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit {
+	mayBeBootstrapped := msg.Term <= m.Group.Profile.BootstrapTerm // the leader may have won with entries of its own term
+	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit && !mayBeBootstrapped {
 		m.AddFact(&Fact{Kind: Elected, Server: sender.id, Term: msg.Term, Index: index})
 	}
 	if msg.Commit > m.MaxCommit {
