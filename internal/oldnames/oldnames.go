@@ -72,9 +72,19 @@ var noSteps = []string{"unrecognised", "ignored: header"}
 // The test of a draft has one line, and records what the built-in guesses made of it then. So it also accepts that they have since
 // learnt the line's step.
 func PlainAnswerFits(want, got string, isOnlyLine bool) bool {
+	if hasAllValues(want, got) {
+		return true
+	}
 	if !slices.Contains(noSteps, want) || strings.HasPrefix(got, "damaged") {
 		return false
 	}
 	showsNoStep := slices.Contains(noSteps, got) || got == "ignored: not a Raft line" || slices.Contains(strings.Fields(got), "Observe")
 	return showsNoStep || isOnlyLine
+}
+
+// hasAllValues reports whether an answer has the wanted step and all wanted values. Later releases read more values of a line.
+func hasAllValues(want, got string) bool {
+	isNoNews := func(word string) bool { return !strings.Contains(word, "=") || slices.Contains(strings.Fields(want), word) }
+	kept := slices.DeleteFunc(strings.Fields(got), func(word string) bool { return !isNoNews(word) })
+	return slices.Equal(kept, strings.Fields(want))
 }

@@ -44,17 +44,18 @@ type shape struct {
 
 	derived []derivedValue // those that neither a listed key nor the phrase of the event gives
 
-	serverIsWeak  bool // the server comes from a key such as "id" or "host"
-	serverIsID    bool // the server comes from a key such as "id", which may also number the events
-	indexIsOffset bool // the index is an offset, which Kafka counts from 0
-	saysEpoch     bool // the program calls its terms epochs
-	repeatsKey    bool
-	hidesLeader   bool     // an unread key may name the leader
-	mayNameGroup  []string // the paths of the unread keys that hold a word or a number
-	mayBeData     []string // those of the unread keys that may hold a command, or the data of the state machine
-	applied       string   // the sentence of an applied entry without its writer, which may hold the command
-	hidesNumber   bool     // an unread key has a number, which may be an index
-	header        string   // the whole line, if it declares something
+	serverIsWeak   bool // the server comes from a key such as "id" or "host"
+	serverIsID     bool // the server comes from a key such as "id", which may also number the events
+	indexIsOffset  bool // the index is an offset, which Kafka counts from 0
+	saysEpoch      bool // the program calls its terms epochs
+	repeatsKey     bool
+	guessesOwnTerm bool     // the key of the server's term only says "term", and may be a copy of the message's
+	hidesLeader    bool     // an unread key may name the leader
+	mayNameGroup   []string // the paths of the unread keys that hold a word or a number
+	mayBeData      []string // those of the unread keys that may hold a command, or the data of the state machine
+	applied        string   // the sentence of an applied entry without its writer, which may hold the command
+	hidesNumber    bool     // an unread key has a number, which may be an index
+	header         string   // the whole line, if it declares something
 
 	// The rest is only for the texts of questions and findings.
 	paths     [names.NumKeys]string

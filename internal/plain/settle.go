@@ -119,6 +119,7 @@ func (r *reader) settleTerms(outer, inner *leaf) {
 		return
 	}
 	outer.key, outer.derived = names.OwnTerm, outer.derived || outer.rank == inner.rank
+	r.guessesOwnTerm = r.event.IsMessage()
 	if r.event.Step == names.Append && strings.HasSuffix(names.Simple(inner.path), "leaderepoch") { // as in Kafka's batches
 		inner.key = names.EntryTerm
 	}

@@ -15,7 +15,7 @@ func (d *decoder) keepOwnTerm(before uint64) {
 	term := l.number[k]
 	switch {
 	case k == names.NoKey, term == s.term:
-	case !l.isStated():
+	case !l.isStated(), k == names.OwnTerm && l.guessesOwnTerm:
 		if term < before {
 			d.testLowerTerm(term)
 		}
