@@ -20,6 +20,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/check"
 )
@@ -30,6 +31,11 @@ type Options struct {
 	Adapter  string // the format of the traces, such as "etcd-raft"; detected if empty
 	Mapping  string // the path of a mapping file, for logs in a format of their own
 	Complete bool   // no line is missing, so no missing line can explain a finding
+
+	// WholeRun promises that the cluster starts empty and that every step has a line, as --whole-run does. Majorities are counted then.
+	WholeRun bool
+	// Voters names those with which the cluster starts, as --voters does: "n1,n2,n3". It is no slice, so that options can be compared.
+	Voters string
 
 	Spec   string // the path of a specification in TLA+, to check against in place of Raft
 	Config string // the path of its configuration for TLC; the one beside it if empty
@@ -70,7 +76,10 @@ func (o Options) check(sources []check.Source, servers map[string]string) (*Repo
 	if err != nil {
 		return nil, check.OptionError{Err: err}
 	}
-	how.Servers = servers
+	how.Servers, how.WholeRun = servers, o.WholeRun
+	if o.Voters != "" {
+		how.Voters = strings.FieldsFunc(o.Voters, func(r rune) bool { return r == ',' || r == ' ' })
+	}
 	traces, err := check.All(context.Background(), sources, how)
 	if err != nil {
 		return nil, err
