@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../../.."
 root=$PWD
 
-releases=(aa094fc 78312cf8 b424e037 6df456f9 d7822ec8 dd518216) # the first release promised no Go name that its docs did not show
+releases=(aa094fc 78312cf8 b424e037 6df456f9 d7822ec8 dd518216 93d79f12) # the first release promised no Go name that its docs did not show
 latest=${releases[${#releases[@]} - 1]}
 [ $# = 0 ] || releases=("${@/#latest/$latest}")
 modules=(. adapters/etcdraft/recorder adapters/hashicorp/recorder)

@@ -54,7 +54,7 @@ func TestReleasedSamples(t *testing.T) {
 	slices.Sort(changes)
 	changes = slices.Compact(changes)
 
-	listed := today.corrections()
+	listed := today.corrections("corrections.txt")
 	if unlisted := without(changes, listed); unlisted != "" {
 		t.Errorf("These samples of a release have another result now. If the old one was right, fix the program.\n"+
 			"Otherwise add this to internal/dev/promise/corrections.txt, with your reason:\n\n# WHY THE OLD RESULT WAS WRONG\n%s", unlisted)
@@ -69,9 +69,9 @@ func without(lines, others []string) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) }), "\n")
 }
 
-// corrections returns the changes in corrections.txt. Each of its paragraphs must begin with a reason.
-func (s *survey) corrections() (changes []string) {
-	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(s.read("corrections.txt"))), "\n\n") {
+// corrections returns the changes in a file. Each of its paragraphs must begin with a reason.
+func (s *survey) corrections(file string) (changes []string) {
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(s.read(file))), "\n\n") {
 		assert.Regexp(s, `^# .*[a-z]`, paragraph, "a correction needs its reason")
 		lines := strings.Split(paragraph, "\n")
 		changes = append(changes, slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, "#") })...)
