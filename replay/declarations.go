@@ -56,7 +56,7 @@ func (t *trial) noteDeclarations(s *Summary) {
 		s.note("voters", "they change, so no majority was checked after that; the native format can show to which voters")
 	case g.WholeRun && !g.Declared():
 		if s.Doubt.Ref == 0 {
-			s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "majorities cannot be checked without the voters; add"+votersFlag(g)
+			s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "majorities cannot be checked without the voters; add"+t.votersFlag()
 		}
 	case !mayBeWholeRun || t.accused == certain:
 	case g.Conventions.Denies(conventions.InOrder):
@@ -64,7 +64,7 @@ func (t *trial) noteDeclarations(s *Summary) {
 	case t.withoutLines() != "":
 		s.note("more", t.withoutLines())
 	default:
-		s.note("more", "if the cluster starts empty and every step has a line, add --whole-run"+votersFlag(g)+
+		s.note("more", "if the cluster starts empty and every step has a line, add --whole-run"+t.votersFlag()+
 			": it checks each majority, vote and change of a log, and no missing line can explain a finding")
 	}
 }
@@ -104,10 +104,11 @@ func (t *trial) showsFollowerLogs() bool {
 	return t.group.Implied == 0 || v.Holds(conventions.FollowerLogs) || v.Holds(conventions.Acks)
 }
 
-// votersFlag proposes the servers that have lines as the voters, unless those are known.
-func votersFlag(g *spec.Group) string {
+// votersFlag proposes the servers that have lines as the voters, unless those are known, or each run has its own.
+func (t *trial) votersFlag() string {
 	const most = 9
-	if g.Declared() {
+	g := t.group
+	if g.Declared() || t.rows != nil && t.rows.HasRuns {
 		return ""
 	}
 	servers := spec.CountServers([]*spec.Group{g})

@@ -101,6 +101,10 @@ func readAs(guesses []conventions.Guess) assume.Assumption {
 	if len(guesses) > mostNamed {
 		texts = append(texts, "the other likely readings are right")
 	}
+	if isAfterStop := guesses[0].Section == ""; isAfterStop {
+		return assume.LocalGuess(assume.KeysMean, texts[0], "a killed server still prints; no line between its stop and its next start proves "+
+			"anything, so let a row Restart show each start")[0]
+	}
 	text, confirms := strings.Join(texts, ", and "), conventions.Mapping(guesses, true)
 	return assume.Assumption{
 		Kind: assume.KeysMean, Local: true, Text: text,

@@ -20,6 +20,8 @@ func (c *Checker) noteRows(s *Summary) {
 	if rows == nil {
 		return
 	}
+	noteCrash(s, rows.Crash)
+	c.noteKilled(s)
 	var unfitted []string
 	for _, row := range rows.List {
 		if !row.Fitted {
@@ -111,6 +113,9 @@ func (t *trial) noteWholeRunOfRows(s *Summary, rows *conventions.Rows) (isSettle
 	showsMajorities := fitted.Has(conventions.OfVotes) && fitted.Has(conventions.OfCopies|conventions.OfAcks)
 	if t.group.WholeRun && !stated.Has(conventions.OfVotes) && s.Doubt.Ref == 0 {
 		s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "no row shows a vote, so no majority can be checked; add one for VoteAccepted, or leave out --whole-run"
+	}
+	if fitted.Has(conventions.OfVotes) && t.rows != nil {
+		t.doubtEarlyWin(s)
 	}
 	return !t.group.WholeRun && !showsMajorities
 }

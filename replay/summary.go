@@ -284,8 +284,11 @@ func (c *Checker) settle(s *Summary) {
 			t := c.trials[f.Group]
 			open := f.strength < t.needed(f.Rule)
 			f.Withdrawn = open && !f.Open
-			f.Open, f.RestsOn = open, t.lines.guessesUnder(f.Rule)
-			if f.Withdrawn && t.lines.guesses() != nil {
+			f.Open, f.RestsOn = open, t.guessesUnder(f.Rule)
+			if open && f.RestsOn == nil {
+				f.RestsOn = t.guessesOfMajorities()
+			}
+			if f.Withdrawn && t.lines.guesses() != nil || t.rows != nil && f.RestsOn != nil {
 				f.Missing = spec.Mark{}
 				f.Unless = f.RestsOn[0].Unless
 			}

@@ -17,6 +17,8 @@ var (
 )
 
 // Shape replaces numbers, ids and quoted text by placeholders: "n1 leads term 3" becomes "ID leads term #".
+//
+// Deprecated: tracecheck itself sorts lines as a draft does; see [Scaffold].
 func Shape(line []byte) string {
 	const most = 400
 	line = line[:min(len(line), most)]
@@ -28,6 +30,8 @@ func Shape(line []byte) string {
 
 // Wording returns the part of a line whose [Shape] tells it from others. In JSON that is the message, since all else
 // would look the same.
+//
+// Deprecated: tracecheck itself sorts lines as a draft does; see [Scaffold].
 func (m *Mapping) Wording(line []byte) []byte {
 	if message := jsonlog.Open(line); m.steps != nil && message != nil {
 		return message
@@ -40,6 +44,8 @@ func (m *Mapping) Wording(line []byte) []byte {
 }
 
 // Shapes counts the shapes of lines.
+//
+// Deprecated: tracecheck itself sorts lines as a draft does; see [Scaffold].
 type Shapes struct{ counts map[string]int }
 
 // maxShapes bounds the memory; shapes beyond it are not counted.

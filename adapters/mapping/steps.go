@@ -62,13 +62,28 @@ func (d *decoder) OtherName(server string) string {
 	return d.mapping.steps.OtherName(server)
 }
 
-// readStep reads a line by the rows. It returns false if none fits.
-func (d *decoder) readStep(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, isRead bool) {
+// NamesServers reports whether the rows alone say whose line it is.
+func (d *decoder) NamesServers() bool {
+	return d.mapping.steps != nil && d.mapping.steps.NamesServers() && len(d.mapping.rows) == 0
+}
+
+// decodeByRows reads a line by the rows, or else by the longer form. One that neither reads may be a near miss of a row.
+func (d *decoder) decodeByRows(rec *ingest.Record, data []byte, a *spec.Action) adapters.Outcome {
 	d.trace().Begin()
 	if !d.mapping.words().Matter(rec.Data) {
-		return out, false
+		return d.decodeByLines(rec, data, a)
 	}
-	return d.reader.Read(d.trace(), rec, a)
+	out, isRead := d.reader.Read(d.trace(), rec, a)
+	if isRead {
+		return out
+	}
+	if out = d.decodeByLines(rec, data, a); out.Why != WhyForeign {
+		return out
+	}
+	if miss, isMistake := d.reader.Missed(d.trace(), rec); isMistake {
+		return miss
+	}
+	return out
 }
 
 // sniffSteps recognises a log if a row fits any line.

@@ -21,7 +21,7 @@ func (m *Mapping) wordsOfLines() *adapters.Words {
 		Framed: textsOf(m.patternsOfRows()...),
 	}
 	if m.steps != nil {
-		v.Always = append(v.Always, m.steps.Keywords()...)
+		v.Always, v.AnyCase = append(v.Always, m.steps.Keywords()...), true
 	}
 	// Without a mark or drift, a line outside the envelope has another outcome than a quiet one.
 	if m.envelope != nil && (len(m.mark) > 0 || m.drift != nil) {

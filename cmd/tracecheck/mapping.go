@@ -8,13 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/drafting"
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
 func newMapping(in *interrupt) *cobra.Command {
@@ -43,9 +40,9 @@ func newMappingTest(in *interrupt) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test FILE [LOG]",
 		Short: "Run the inline tests of a mapping and list the lines of a log that it misses",
-		Long: `Test runs the inline tests of a mapping file. Given a log, it also lists the most
-frequent kinds of lines that the mapping misses, with numbers, ids and quoted text
-replaced by placeholders.
+		Long: `Test runs the inline tests of a mapping file. Given a log, it also names each
+row that matches no line, shows the lines that nearly match a row, and drafts a row
+for each kind of line that the mapping misses.
 
 Exit status: 0 all tests pass, 1 one fails, 2 the mapping is invalid, 3 the
 log cannot be read.`,
@@ -71,7 +68,9 @@ log cannot be read.`,
 					}
 				}
 			}
-			report.Fprintf(out, "%s: %d of %d tests pass\n", m.Name, len(m.Tests)-failed, len(m.Tests))
+			if len(m.Tests) > 0 || len(args) == 1 {
+				report.Fprintf(out, "%s: %d of %d tests pass\n", m.Name, len(m.Tests)-failed, len(m.Tests))
+			}
 			if len(args) == 2 {
 				if err := unmatched(in, c.InOrStdin(), out, m, args[1], most); err != nil {
 					return err
@@ -86,41 +85,18 @@ log cannot be read.`,
 			return nil
 		},
 	}
-	c.Flags().IntVar(&most, "shapes", most, "print at most this many shapes")
+	c.Flags().IntVar(&most, "shapes", most, "print at most this many kinds of lines")
 	return c
 }
 
-// unmatched counts the lines of a log by outcome, and lists the most frequent shapes that the mapping misses.
+// unmatched counts the lines of a log by outcome, and shows what the mapping misses.
 func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mapping, path string, most int) error {
-	var unknown, foreign mapping.Shapes
-	counts := make(map[adapters.Verdict]int)
-	count := func(rec *ingest.Record, _ *spec.Action, out adapters.Outcome) error {
-		counts[out.Verdict]++
-		switch {
-		case out.Verdict == adapters.Unrecognised:
-			unknown.Add(m.Wording(rec.Data))
-		case out.Why == mapping.WhyForeign:
-			foreign.Add(m.Wording(rec.Data))
-		}
-		return nil
-	}
+	var missed drafting.Missed
 	o := check.Options{Adapter: &check.Choice{Adapter: m.Adapter()}}
-	if err := decodeLogs(in, path, stdin, o, math.MaxInt, func(*check.Trace) decoder { return count }, func(*check.Result) error { return nil }); err != nil {
+	if err := decodeLogs(in, path, stdin, o, math.MaxInt, func(*check.Trace) decoder { return missed.See }, missed.End); err != nil {
 		return err
 	}
-	report.Fprintf(w, "%s: %d actions, %d ignored, %d unrecognised, %d damaged\n", path,
-		counts[adapters.Checked], counts[adapters.Ignored], counts[adapters.Unrecognised], counts[adapters.Damaged])
-	for _, list := range []struct {
-		title  string
-		shapes *mapping.Shapes
-	}{{"unrecognised", &unknown}, {"ignored, because they do not look like Raft lines", &foreign}} {
-		for i, s := range list.shapes.Most(most) {
-			if i == 0 {
-				report.Fprintf(w, "\n%s:\n", list.title)
-			}
-			report.Fprintf(w, "%8d  %s\n", s.Lines, s.Shape)
-		}
-	}
+	missed.Write(w, path, most)
 	return nil
 }
 
@@ -139,8 +115,6 @@ A row that is only a guess is a comment. The head of the file explains the notat
 			switch {
 			case ctx.Err() != nil:
 				return exit{code: 130}
-			case errors.Is(err, drafting.ErrCalls):
-				return exit{2, err}
 			case err == nil:
 				_, err = io.WriteString(c.OutOrStdout(), text)
 			}

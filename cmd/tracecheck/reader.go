@@ -35,11 +35,12 @@ func (f *readerFlags) choice() (*check.Choice, error) {
 	case f.mapping != "" && f.adapter != "":
 		return nil, exit{2, errors.New("use -a or -m, not both")}
 	case f.mapping != "" && f.groupKey == "":
-		m, err := check.ReadMapping(f.mapping)
+		o, err := check.NewOptions("", f.mapping, false)
 		if err != nil {
 			return nil, exit{2, err}
 		}
-		return &check.Choice{Adapter: m.Adapter(), How: "given with -m"}, nil
+		o.Adapter.How = "given with -m"
+		return o.Adapter, nil
 	case f.groupKey != "" && (f.mapping != "" || f.adapter != "" && f.adapter != etcdraft.Adapter.Name):
 		return nil, exit{2, fmt.Errorf("--group-key is for the adapter %s only", etcdraft.Adapter.Name)}
 	case f.groupKey != "":

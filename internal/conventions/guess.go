@@ -20,6 +20,11 @@ func (c Convention) Guess() Guess {
 	return Guess{Text: c.Means(), Section: "conventions", Name: c.String(), Yes: "true", No: "false"}
 }
 
+// AfterStop returns the guess that a server still runs after the line of its stop. No entry of a mapping settles it.
+func AfterStop(server string) Guess {
+	return Guess{Text: "server " + server + " was still a member between its stop and its next start"}
+}
+
 // Union returns some guesses together with those of more that they lack. It changes neither list.
 func Union(some, more []Guess) []Guess {
 	for _, g := range more {

@@ -32,6 +32,33 @@ type Rows struct {
 
 	// Earlier has, by the index of a group, that of the group which the last BeginRun has ended. Its servers may still print.
 	Earlier map[uint32]uint32
+
+	HasRuns bool              // a row BeginRun or the headings of a test runner divide the log
+	Mixed   map[uint32]string // by the index of a group: how its lines may be those of several runs, and how to avoid that
+
+	Misses []Miss // one for each row, and then for each template of every
+	Crash  Crash
+}
+
+// Miss is the first line that nearly matches a row, as long as no line matches that row.
+type Miss struct {
+	Ref  uint64 // of the line; 0 if there is none
+	Line string
+	Word string // where the line parts from the row
+	Text string // says so
+	Row  string // "the row on line 3 of the mapping"
+
+	Regroups bool // the row decides which lines are compared at all, as BeginRun does
+	IsRight  bool // it is one of every, and has matched a line
+}
+
+// Crash is the first line that reports a panic or an uncaught exception.
+type Crash struct {
+	Ref  uint64 // 0 if there is none
+	Text string
+
+	MayBeAssertion bool // a test that merely fails prints such a line too
+	IsLast         bool // no step follows some crash, so the run was cut short
 }
 
 // Row is one row of a mapping.

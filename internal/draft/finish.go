@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/names"
+	"github.com/tracecheck/tracecheck/internal/rows"
 )
 
 // This file decides which rows count, once all kinds are known.
@@ -15,7 +16,8 @@ func (d *Draft) Finish() {
 	d.entry = d.findEntry()
 	for _, k := range d.kinds {
 		k.guessStep(d.entry)
-		hasServer := slices.Contains(k.holes(), "server") || !areNamed && len(d.Files) > 1
+		k.doubtPreVote()
+		hasServer := slices.Contains(k.holes(), "server") || !areNamed && d.hasSeveralLogs()
 		k.isSure = k.isSure && (hasServer || k.step == "BeginRun")
 	}
 	d.joinKinds()
@@ -71,17 +73,32 @@ func (d *Draft) keepOneTimeout() {
 
 // Withdraw turns the row of a line into a comment, and says why above it. It returns false if that line has no row.
 func (d *Draft) Withdraw(line []byte, why string) bool {
-	text := strings.TrimSpace(string(line))
-	if text == "" {
-		return false
-	}
-	d.read(text)
-	k := d.byKey[string(d.key)]
+	k := d.kindOf(line)
 	if k == nil || !k.isSure {
 		return false
 	}
 	k.isSure, k.remark = false, why
 	return true
+}
+
+// Ignore adds a row that ignores the kind of a line, so that it is no near miss of another row. It returns false if that kind has a row.
+func (d *Draft) Ignore(line []byte) bool {
+	k := d.kindOf(line)
+	if k == nil || k.isSure || k.isIgnored {
+		return false
+	}
+	k.isIgnored = true
+	return true
+}
+
+// kindOf returns the kind of a line that the draft has seen, or nil.
+func (d *Draft) kindOf(line []byte) *kind {
+	text, _ := new(rows.Lines).Own(line)
+	if text == "" {
+		return nil
+	}
+	d.read(text)
+	return d.byKey[string(d.key)]
 }
 
 // WithdrawAll turns all rows into comments.

@@ -18,6 +18,8 @@ type guess struct {
 	step   string // empty if the lines seem to have nothing to do with Raft
 	isSure bool   // otherwise its row is a comment
 	remark string // why it is one after all; usually empty
+
+	isIgnored bool // its lines nearly match the row of another kind
 }
 
 // holesByKey says which hole each key stands for in a kind of step. A key that may mean either of two things there has none.
@@ -103,6 +105,25 @@ func (k *kind) guessStep(entry string) {
 	isAboutRaft := isKnown || event.IsMessage() || wordsOfRaft().Matter([]byte(k.words()))
 	if !isAboutRaft && !slices.Contains(k.holes(), "currentTerm") {
 		k.guess = guess{}
+	}
+}
+
+// ofPreVote matches the words for the round before an election.
+var ofPreVote = lazy.MustCompile(`(?i)(^|[^a-z])(pre[-_ ]?(vot|elect|cand|camp)|dry[-_ ]?run|straw)|[a-z]Pre(?-i:[VEC])`)
+
+// doubtPreVote keeps a pre-vote from being taken for an election. It raises no term, binds no voter and makes no leader.
+func (k *kind) doubtPreVote() {
+	isOfElection := k.step == "BecomeLeader" || k.step == "Timeout" || strings.Contains(k.step, "Vote")
+	mayBePreVote := func(s *slot) bool {
+		isFlag := ofPreVote().MatchString(s.path) && slices.Contains(s.values, "true")
+		return isFlag || slices.ContainsFunc(s.values, ofPreVote().MatchString)
+	}
+	switch {
+	case !isOfElection:
+	case ofPreVote().MatchString(k.words()) && k.step == "BecomeLeader":
+		k.guess = guess{step: "ignore", remark: "A pre-vote is no win."}
+	case ofPreVote().MatchString(k.words()), slices.ContainsFunc(k.slots(), mayBePreVote):
+		k.isSure, k.remark = false, "Some of these lines may be about a pre-vote. Let the row match only those of a real election."
 	}
 }
 
@@ -281,7 +302,7 @@ func (k *kind) holes() (list []string) {
 // words returns the fixed text of a kind.
 func (k *kind) words() (all string) {
 	for _, t := range k.titles {
-		all += strings.Join(t.fixed, " ")
+		all += strings.Join(t.fixed, " ") + "\n"
 	}
 	return all
 }

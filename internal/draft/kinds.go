@@ -16,6 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/names"
+	"github.com/tracecheck/tracecheck/internal/rows"
 )
 
 // Draft collects the kinds of lines of some logs. Its zero value has seen none.
@@ -28,6 +29,9 @@ type Draft struct {
 	skipped int             // lines that were only searched for the words of Raft, or whose kind came too late
 	servers map[string]bool // the values of the keys that name a server
 	keys    map[string]names.Key
+
+	view    rows.Lines
+	origins map[string]bool // a few of those that the prefixes of the lines name
 
 	entry string // how an entry is printed within a list; empty if no line shows that
 
@@ -91,9 +95,12 @@ func (d *Draft) See(line []byte) {
 		d.skipped++
 		return
 	}
-	text := strings.TrimSpace(jsonline.View(line))
+	text, origin := d.view.Own(line)
 	if text == "" {
 		return
+	}
+	if origin != "" && !d.origins[origin] && len(d.origins) < fewValues {
+		d.origins = lists.With(d.origins, strings.Clone(origin), true)
 	}
 	isJSON := d.read(text)
 	if len(d.leaves) == 0 { // an empty object
@@ -174,6 +181,9 @@ func (d *Draft) keyOf(name string) names.Key {
 	}
 	return key
 }
+
+// hasSeveralLogs reports whether files or prefixes could tell the servers apart.
+func (d *Draft) hasSeveralLogs() bool { return len(d.Files) > 1 || len(d.origins) > 1 }
 
 func (d *Draft) isName(word string) bool {
 	return d.servers[word] || len(d.Files) > 1 && slices.Contains(d.Files, word)

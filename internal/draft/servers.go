@@ -27,7 +27,7 @@ func (d *Draft) findServers() (areNamed bool) {
 		}
 	}
 	// If each server has a file, that is safer than a value which some lines lack, and which may be another name for it.
-	areNamed = 2*named > ofRaft && (len(d.Files) < 2 || 10*named > 9*ofRaft)
+	areNamed = 2*named > ofRaft && (!d.hasSeveralLogs() || 10*named > 9*ofRaft)
 	if areNamed {
 		for _, s := range found {
 			s.hole = "server"

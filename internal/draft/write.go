@@ -13,12 +13,12 @@ import (
 // head is enough to finish a draft without the manual.
 const head = `# A mapping says what the lines of a log mean. Use it with: tracecheck check -m FILE LOG...
 #
-# A row is a step and a line of the log with holes in it. Only rows are steps, only holes are values, and the first row that fits
+# A row is a step and a line of the log with holes in it. Only rows are steps, only holes are values, and the first row that matches
 # counts. A row in a comment is a guess: compare it with the program, correct its step and its holes, and take off the #.
 #
-#   *          is any text, as short as it can be. All else must fit exactly, from the first character to the last
+#   *          is any text, as short as it can be. All else must match exactly, from the first character to the last
 #   {name}     is a value. A server's own values are those after the step: for a line before the new term, write {currentTerm+1}
-#   {key: …}   is a row for JSON. It fits a line that has these keys, each with such a text. Other keys do not matter
+#   {key: …}   is a row for JSON. It matches a line that has these keys, each with such a text. Other keys do not matter
 #   with:      beside a step gives values that its line lacks, as in: with: {voteGranted: true}
 #
 #   Timeout             it becomes a candidate         {currentTerm} {ownLastIndex} {ownLastTerm}
@@ -72,11 +72,37 @@ func (d *Draft) String() string {
 	if more := len(unlikely) - mostUnlikely; more > 0 {
 		fmt.Fprintf(&out, "  # There are %s like these.\n", prose.Plural(more, "more kind"))
 	}
+	for _, k := range d.kinds {
+		if k.isIgnored {
+			fmt.Fprintf(&out, "  - ignore: %s  # it nearly matches another row\n", k.row(d.isDecoration))
+		}
+	}
 	if d.skipped > 0 {
 		fmt.Fprintf(&out, "  # %s of this long log were not sorted into kinds.\n", prose.Plural(d.skipped, "later line"))
 	}
 	return out.String()
 }
+
+// Rows returns a row in a comment for each of the most frequent kinds, with its count and a sample.
+func (d *Draft) Rows(most int) string {
+	kinds := slices.SortedStableFunc(slices.Values(d.kinds), func(a, b *kind) int {
+		return cmp.Or(cmp.Compare(b.nearnessToStep(), a.nearnessToStep()), cmp.Compare(b.lines, a.lines))
+	})
+	shown := kinds[:max(0, min(most, len(kinds)))]
+	var out strings.Builder
+	for _, k := range shown {
+		commented := *k
+		commented.step, commented.isSure = cmp.Or(k.step, "ignore"), false
+		commented.write(&out, d.isDecoration)
+	}
+	if more := len(kinds) - len(shown); more > 0 {
+		fmt.Fprintf(&out, "  # There are %s; --shapes shows more.\n", prose.Plural(more, "other kind"))
+	}
+	return out.String()
+}
+
+// nearnessToStep is 1 for a kind that seems to be about Raft, and 0 for any other.
+func (k *kind) nearnessToStep() int { return min(len(k.step), 1) }
 
 func (d *Draft) writeSettings(out *strings.Builder) {
 	setting := func(isSet bool, line, comment string) {

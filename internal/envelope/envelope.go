@@ -9,12 +9,17 @@ var messageKeys = map[string]bool{"msg": true, "message": true, "@message": true
 // groupings are the objects in which Rust's tracing and Python's loguru have theirs.
 var groupings = map[string]bool{"fields": true, "record": true}
 
-// Message returns the message of a valid object. It does not exist if the object has none.
+// Message returns the message of a valid object. It does not exist if the object has none. Of two equal keys, the last counts.
 func Message(object gjson.Result) (message gjson.Result) {
+	name := "" // of its key, unless it is in a grouping
 	for key, v := range object.ForEach {
 		switch {
+		case name != "":
+			if key.Str == name && v.Type == gjson.String {
+				message = v
+			}
 		case v.Type == gjson.String && messageKeys[key.Str]:
-			return v
+			name, message = key.Str, v
 		case v.IsObject() && groupings[key.Str] && !message.Exists():
 			message = Message(v)
 		}

@@ -38,6 +38,7 @@ type Table struct {
 	// onlyVotesName: no row but those of granted votes has {server}. So each file is the log of one server, which may also log
 	// the votes of others.
 	onlyVotesName bool
+	namesServers  bool // see [Table.NamesServers]
 }
 
 // row is one kind of line.
@@ -55,6 +56,10 @@ type row struct {
 type template struct {
 	text   pattern // nil for an object
 	fields []field
+
+	line        int     // in the mapping file
+	wording     wording // of its text, or of its keys
+	repeatsHole bool
 }
 
 // field is a key that an object must have, and what its value must look like.
@@ -62,6 +67,8 @@ type field struct {
 	path  string
 	id    int // see [paths]
 	value pattern
+
+	wording wording
 }
 
 // usualNone are the words that are never the name of a server.
@@ -97,8 +104,12 @@ func Compile(src Source) (*Table, error) {
 	namesWriter := func(r *row) bool { return t.holesOf(r).has(server) && !r.grantsVote() }
 	lacksServer := func(r *row) bool { return r.act != nil && !t.holesOf(r).has(server) }
 	t.onlyVotesName = slices.ContainsFunc(t.rows, lacksServer) && !slices.ContainsFunc(t.rows, namesWriter)
+	t.namesServers = slices.ContainsFunc(t.rows, namesWriter) && !slices.ContainsFunc(t.rows, lacksServer)
 	return t, t.checkLengths()
 }
+
+// NamesServers reports whether each step has {server}. Nothing else then says whose line it is.
+func (t *Table) NamesServers() bool { return t.namesServers }
 
 func (t *Table) compileEntry(n ast.Node) error {
 	if isEmpty(n) {
@@ -114,7 +125,7 @@ func (t *Table) compileEntry(n ast.Node) error {
 
 func (t *Table) compileRow(n ast.Node) error {
 	pairs, isMap := pairsOf(n)
-	r := &row{number: len(t.rows), line: positionOf(n).Line}
+	r := &row{number: len(t.rows)}
 	for _, pair := range pairs {
 		var err error
 		switch key := keyOf(pair); {
@@ -132,7 +143,8 @@ func (t *Table) compileRow(n ast.Node) error {
 	if !isMap || r.name == "" {
 		return errorAt(n, `a row is a step and a line of the log, such as: - BecomeLeader: "* wins term {currentTerm}"`)
 	}
-	r.own = r.holes()
+	r.line, r.own = positionOf(n).Line, r.holes()
+	r.template.line = r.line
 	for _, c := range r.with {
 		r.own |= setOf(c.hole)
 	}
@@ -183,16 +195,22 @@ func (t *Table) checkLengths() error {
 }
 
 func parseTemplate(n ast.Node, paths *paths) (t template, err error) {
+	t.line = positionOf(n).Line
 	if _, isMap := pairsOf(n); !isMap {
-		t.text, err = parseScalar(n)
+		t.text, t.wording, err = parseScalar(n, strings.TrimSpace) // as its lines are
+		t.repeatsHole = t.countHoles() > len(t.holes().names())
 		return t, err
 	}
 	if t.fields, err = parseFields(n, ""); err == nil && t.fields == nil {
 		err = errorAt(n, "this would fit every line; name at least one key")
 	}
+	keys := ""
 	for i := range t.fields {
 		t.fields[i].id = paths.add(t.fields[i].path)
+		keys += " " + t.fields[i].path
 	}
+	t.wording = wordingOf(keys, pattern{{parts: []part{{literal: keys}}}})
+	t.repeatsHole = t.countHoles() > len(t.holes().names())
 	return t, err
 }
 
@@ -212,11 +230,11 @@ func parseFields(n ast.Node, prefix string) (fields []field, err error) {
 			fields = append(fields, inner...)
 			continue
 		}
-		value, err := parseScalar(pair.Value)
+		value, words, err := parseScalar(pair.Value, strings.Clone)
 		if err != nil {
 			return nil, err
 		}
-		fields = append(fields, field{path: path, value: value})
+		fields = append(fields, field{path: path, value: value, wording: words})
 	}
 	return fields, nil
 }
@@ -231,16 +249,17 @@ func isUnquotedHole(n ast.Node) bool {
 	return err == nil
 }
 
-func parseScalar(n ast.Node) (pattern, error) {
+func parseScalar(n ast.Node, tidy func(string) string) (pattern, wording, error) {
 	text, err := scalarOf(n)
 	if err != nil {
-		return nil, err
+		return nil, wording{}, err
 	}
+	text = tidy(text)
 	p, err := parsePattern(text)
 	if err != nil {
-		return nil, errorAt(n, "%v", err)
+		return nil, wording{}, errorAt(n, "%v", err)
 	}
-	return p, nil
+	return p, wordingOf(text, p), nil
 }
 
 // parseConstants reads the values of with, which every line of its row has.
@@ -283,4 +302,15 @@ func (t *template) holes() (set holes) {
 		}
 	}
 	return set
+}
+
+func (t *template) countHoles() (n int) {
+	for _, p := range t.patterns() {
+		for part := range p.all {
+			if part.isHole {
+				n++
+			}
+		}
+	}
+	return n
 }

@@ -8,5 +8,6 @@
 // logs follows from its rows (shown.go). docs/adapters/mapping.md describes the notation.
 //
 // [Compile] turns the YAML into a [Table]. A line then takes three stages: match.go finds the first row that fits it, values.go
-// reads what is in the holes, and actions.go makes steps of the specification of that. A [Reader] knows whose log it reads.
+// reads what is in the holes, and actions.go makes steps of the specification of that. A [Reader] knows whose log it reads,
+// and which run (runs.go, runner.go). line.go takes off the prefixes before that, and near.go looks at the lines that no row matches.
 package rows

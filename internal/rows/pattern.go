@@ -12,7 +12,7 @@ import (
 // A pattern is a text with stars and holes in it, such as "* wins term {currentTerm}".
 //
 // Stars, and holes that take any text, are gaps. They cut the pattern into stretches, in which nothing is open: a number or a
-// word ends where it ends. A gap is as short as it can be, so each stretch is placed as early as it can be. No later stretch
+// word ends where it ends, and a name as early as it can. A gap is as short as it can be, so each stretch is placed as early as it can be. No later stretch
 // could profit from a later place, and so no choice is ever taken back. That keeps the time linear in the length of the text,
 // however many gaps there are.
 type pattern []stretch
@@ -56,8 +56,10 @@ func parsePattern(text string) (pattern, error) {
 			return nil, err
 		case mark.isHole && !mark.hole.takesAnyText():
 			add(mark)
-		case len(p) > 1 && p[len(p)-1].parts == nil && p[len(p)-1].gap.isHole:
-			return nil, fmt.Errorf("nothing says where {%s} ends; write the text that follows it in the log", p[len(p)-1].gap.hole)
+		case p.openHole() != nil:
+			return nil, fmt.Errorf("nothing says where {%s} ends; write the text that follows it in the log", p.openHole().hole)
+		case mark.isName():
+			add(mark)
 		default:
 			p = append(p, stretch{gap: &mark})
 		}
@@ -67,6 +69,23 @@ func parsePattern(text string) (pattern, error) {
 	}
 	return p, nil
 }
+
+// openHole returns the hole at the end of a pattern, if only the text after it would say where its value ends. Otherwise it returns nil.
+func (p pattern) openHole() *part {
+	s := &p[len(p)-1]
+	last := s.gap
+	if s.parts != nil {
+		last = &s.parts[len(s.parts)-1]
+	}
+	if last != nil && last.isHole && last.hole.takesAnyText() {
+		return last
+	}
+	return nil
+}
+
+func (p pattern) beginsWithStar() bool { return len(p) > 1 && p[0].parts == nil && !p[1].gap.isHole }
+
+func (p *part) isName() bool { return p.isHole && p.hole.kind() == aName }
 
 func parseMark(text string) (part, error) {
 	if text == "*" {
@@ -162,7 +181,7 @@ func (s *stretch) place(text string, gapAt int, isLast bool, found *[]capture) (
 		if s.gap != nil && s.gap.isHole {
 			*found = append(*found, capture{part: s.gap, text: text[gapAt:start], at: gapAt})
 		}
-		if end, ok = s.fitAt(text, start, found); ok && (!isLast || end == len(text)) {
+		if end, ok = s.fitAt(text, start, isLast, found); ok {
 			return end, true
 		}
 		if s.gap == nil {
@@ -172,26 +191,79 @@ func (s *stretch) place(text string, gapAt int, isLast bool, found *[]capture) (
 	return 0, false
 }
 
-// longestValue is the length of the longest number or word that a hole takes.
-const longestValue = 64
+// The lengths of the longest number or word that a hole takes, and of the longest name.
+const (
+	longestValue = 64
+	longestName  = 256
+)
 
 // longest returns how many bytes the parts of a stretch take at most.
 func (s *stretch) longest() (n int) {
 	for _, p := range s.parts {
-		if n += len(p.literal); p.isHole {
+		if n += len(p.literal); p.isName() {
+			n += longestName
+		} else if p.isHole {
 			n += longestValue
 		}
 	}
 	return n
 }
 
-func (s *stretch) fitAt(text string, at int, found *[]capture) (end int, ok bool) {
-	for i := range s.parts {
-		p := &s.parts[i]
+// fitAt places the parts of a stretch at some offset. Each name is as short as the parts up to the next name allow.
+func (s *stretch) fitAt(text string, at int, isLast bool, found *[]capture) (end int, ok bool) {
+	followsGap := s.gap != nil
+	for parts := s.parts; len(parts) > 0; followsGap = false {
+		n := 1
+		for n < len(parts) && !parts[n].isName() {
+			n++
+		}
+		if parts[0].isName() {
+			at, ok = fitName(parts[:n], text, at, followsGap, isLast && n == len(parts), found)
+		} else {
+			at, ok = fitFixed(parts[:n], text, at, followsGap, found)
+		}
+		if !ok {
+			return 0, false
+		}
+		parts = parts[n:]
+	}
+	return at, !isLast || at == len(text)
+}
+
+// fitName places a name, and the parts that follow it. A name is one word. It may have brackets, as Some(1) does, if it closes them.
+func fitName(parts []part, text string, at int, followsGap, endsText bool, found *[]capture) (end int, ok bool) {
+	if followsGap && at > 0 && isWordByte(text[at-1]) {
+		return 0, false
+	}
+	name, before, depth := &parts[0], len(*found), 0
+	mayBeEmpty := name.hole == votedFor || name.hole == leaderID
+	for to := at; depth >= 0 && to-at <= longestName; to++ {
+		if depth == 0 && (to > at || mayBeEmpty) {
+			*found = append((*found)[:before], capture{part: name, text: text[at:to], at: at})
+			if end, ok = fitFixed(parts[1:], text, to, false, found); ok && (!endsText || end == len(text)) {
+				return end, true
+			}
+		}
+		if to == len(text) || text[to] <= ' ' || depth == 0 && strings.IndexByte("|,;", text[to]) >= 0 {
+			break
+		}
+		switch text[to] {
+		case '(', '[', '{':
+			depth++
+		case ')', ']', '}':
+			depth--
+		}
+	}
+	return 0, false
+}
+
+// fitFixed places some parts of which none is a name.
+func fitFixed(parts []part, text string, at int, followsGap bool, found *[]capture) (end int, ok bool) {
+	for i := range parts {
+		p := &parts[i]
 		length := len(p.literal)
 		if p.isHole {
-			followsGap := i == 0 && s.gap != nil
-			if length = p.lengthAt(text, at, followsGap); length == 0 {
+			if length = p.lengthAt(text, at, followsGap && i == 0); length == 0 {
 				return 0, false
 			}
 			*found = append(*found, capture{part: p, text: text[at : at+length], at: at})

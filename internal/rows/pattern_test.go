@@ -13,7 +13,7 @@ import (
 // TestAsRegexp compares a pattern with the regular expression whose gaps are as short as they can be.
 func TestAsRegexp(t *testing.T) {
 	dice := rand.New(rand.NewPCG(1, 2))
-	pieces := [][2]string{{"a", "a"}, {"b", "b"}, {"ab", "ab"}, {" ", " "}, {"*", ".*?"}, {"*", ".*?"}, {"{server}b", "(.*?)b"}, {"={index};", `=(\d+);`}}
+	pieces := [][2]string{{"a", "a"}, {"b", "b"}, {"ab", "ab"}, {" ", " "}, {"*", ".*?"}, {"*", ".*?"}, {"{command}b", "(.*?)b"}, {" {server} ", ` ([^\s;]+) `}, {"={index};", `=(\d+);`}}
 	letters := []string{"a", "b", " ", "\n", "=1;", "=23;", "=", "4"}
 	fitting := 0
 	for range 3000 {

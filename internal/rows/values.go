@@ -98,7 +98,7 @@ func (v *values) takeNumber(t *Table, c capture) bool {
 func hashOf(c capture) uint64 {
 	isNested := c.isJSON && strings.ContainsAny(c.text[:1], "{[")
 	if !isNested {
-		return adapters.Hash(c.text)
+		return adapters.Hash(strings.TrimSpace(c.text)) // one row may take in a blank that another spells out
 	}
 	var command any
 	decoder := json.NewDecoder(strings.NewReader(c.text))

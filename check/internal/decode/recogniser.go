@@ -49,6 +49,15 @@ func (j Recogniser) Understood(lines [][]byte) int {
 // Chosen implements [ingest.Judge].
 func (j Recogniser) Chosen() bool { return j.Given != nil }
 
+// NamesServers reports whether the user has said where each line names its server.
+func (j Recogniser) NamesServers() bool {
+	if j.Given == nil || !j.Given.OwnLog {
+		return false
+	}
+	d, is := j.Given.New(&spec.Groups{}).(interface{ NamesServers() bool })
+	return is && d.NamesServers()
+}
+
 // Skimming says how a log of a cluster is skimmed that has this beginning. A wrong answer only costs time.
 func (j Recogniser) Skimming(beginning *ingest.Source) ingest.Skim {
 	adapter, err := ChooseFor(beginning, j.Given)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // mistakes reports the mistakes in a line. An unknown action counts as a missing line.
@@ -29,8 +30,30 @@ func (d *Driver) mistakes(rec *ingest.Record, out *adapters.Outcome) error {
 	return nil
 }
 
+// nearMisses reports the rows of a mapping that have matched no line, although they nearly match one.
+func (d *Driver) nearMisses() error {
+	rows := d.trace.Groups.Rows
+	if rows == nil {
+		return nil
+	}
+	for _, miss := range rows.Misses {
+		if miss.Ref == 0 {
+			continue
+		}
+		rec := &ingest.Record{Ref: spec.Ref(miss.Ref), Data: []byte(miss.Line)}
+		m := adapters.Mistake{Rule: adapters.UnknownValue, About: miss.Row, Word: miss.Word, Text: miss.Text}
+		if err := d.mistakes(rec, &adapters.Outcome{Mistakes: []adapters.Mistake{m}}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // atEnd reports the findings that can only be decided at the end of the trace.
 func (d *Driver) atEnd() error {
+	if err := d.nearMisses(); err != nil {
+		return err
+	}
 	for _, f := range d.Checker.AtEnd() {
 		if err := d.list(&ingest.Record{}, f); err != nil {
 			return err

@@ -36,6 +36,9 @@ func (o *Options) split(f *file, in ingest.File) {
 	if len(all) == 0 {
 		return
 	}
+	if len(all) > 1 && o.Fields.Host == "" && (decode.Recogniser{Given: o.Adapter}).NamesServers() { // the streams of an export
+		all = []*ingest.Part{ingest.Merge(all)}
+	}
 	f.adapters = map[*ingest.Part]*decode.Choice{}
 	for _, p := range all {
 		f.adapters[p] = o.adapterFor(f.File, p)

@@ -90,6 +90,13 @@ func (f Fields) Starts() func(line []byte) int {
 	return nil
 }
 
+// KeepsPrefixes reports whether the lines name their servers in a way that the user has described. No prefix divides the log then, and
+// the reader of the lines takes off those that it does not need.
+func (f Fields) KeepsPrefixes() bool {
+	recogniser, is := f.Recogniser.(interface{ NamesServers() bool })
+	return is && f.Host == "" && recogniser.NamesServers()
+}
+
 // Recogniser knows the logs of some systems.
 type Recogniser interface {
 	// Understood returns how many of some lines mean something to it.

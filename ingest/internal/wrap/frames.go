@@ -212,7 +212,7 @@ var goTest = kind{name: "the output of go test -json", detect: func(head [][]byt
 	return func(s *Stack) layer { return s.testEvent }
 }}
 
-// WhyGoTest is why a line is aside that go test has written, and no test. Only one that begins a test keeps its text.
+// WhyGoTest is why a line is aside that go test has written, and no test. Only one that begins or continues a test keeps its text.
 const WhyGoTest = "output of go test"
 
 func isGoTest(first []byte) bool {
@@ -244,7 +244,7 @@ func (s *Stack) testEvent(l *Line) bool {
 	s.join(l, []byte(fields[1].Str), !whole)
 	switch {
 	case l.Aside != "" || shape.Object(l.Text):
-	case bytes.HasPrefix(l.Text, []byte("=== RUN ")): // keeps its text, since a row may say that a new cluster begins here
+	case shape.Like(l.Text, "=== RUN "), shape.Like(l.Text, "=== CONT "): // keeps its text, since a new cluster may begin here
 		l.Aside = WhyGoTest
 	case testFrame.Match(l.Text):
 		l.Text, l.Aside = nil, WhyGoTest

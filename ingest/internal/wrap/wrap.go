@@ -116,6 +116,9 @@ func firstKind(head [][]byte, fields export.Fields) (*kind, func(*Stack) layer) 
 		candidates = kindsOfOthers
 	}
 	for _, k := range candidates {
+		if k.prefix && fields.KeepsPrefixes() {
+			continue
+		}
 		if make := k.detect(head, fields); make != nil {
 			return k, make
 		}

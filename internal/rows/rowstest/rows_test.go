@@ -27,6 +27,7 @@ import (
 //
 //	steps                                  the actions of each line
 //	check [whole-run] [complete] [notes]   the first line of the summary, the findings, and the notes. One log is also piped
+//	check whole-run own-voters             the same, but nobody names the voters a, b and c
 //	check ungrouped                        the same, but nobody says that several logs are one cluster
 func TestRows(t *testing.T) {
 	datadriven.Walk(t, "../testdata", func(t *testing.T, path string) {
@@ -73,7 +74,7 @@ func verdictOf(t *testing.T, td *datadriven.TestData, m *mapping.Mapping, logs [
 		require.NoError(t, os.WriteFile(filepath.Join(dir, log.Name), log.Data, 0o600))
 	}
 	o := check.Options{Adapter: &check.Choice{Adapter: m.Adapter()}, Complete: td.HasArg("complete"), WholeRun: td.HasArg("whole-run")}
-	if o.WholeRun {
+	if o.WholeRun && !td.HasArg("own-voters") {
 		o.Voters = []string{"a", "b", "c"}
 	}
 	if len(logs) > 1 && !td.HasArg("ungrouped") {

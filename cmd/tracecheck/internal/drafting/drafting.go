@@ -3,6 +3,7 @@
 package drafting
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,9 +27,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// ErrCalls is returned for a trace of RPCs.
-var ErrCalls = errors.New("this is a trace of RPCs, which rows cannot describe. Check it as it is, and if a key is misread, name " +
-	`it in the trace's first line, as in {"tracecheck":1,"keys":{"prevLogIndex":"PrevIdx"}}`)
+// ofCalls is the mapping for a trace of RPCs. [check.NewOptions] knows it by its name.
+const ofCalls = `# Rows cannot describe RPCs, and check needs no mapping for them, so this file changes nothing. If a key is misread, name it in
+# the trace's first line, as in {"tracecheck":1,"keys":{"prevLogIndex":"PrevIdx"}}
+name: a trace of RPCs
+keys: {}
+`
 
 // Mapping returns the draft for some files and directories. The path "-" stands for stdin.
 func Mapping(ctx context.Context, paths []string, stdin io.Reader) (string, error) {
@@ -56,7 +60,7 @@ func ofSources(ctx context.Context, sources []check.Source) (string, error) {
 		return "", err
 	}
 	with, err := try(ctx, d, sources)
-	if err != nil || d.IsPartial() && violationIn(with) == nil { // it passes nothing, so a long log need not be read once more
+	if err != nil || d.IsPartial() && findingIn(with) == nil { // it passes nothing, so a long log need not be read once more
 		return d.String(), err
 	}
 	without, err := check.All(ctx, sources, check.Options{OnlyLogs: true})
@@ -64,13 +68,13 @@ func ofSources(ctx context.Context, sources []check.Source) (string, error) {
 	case err != nil:
 		return "", err
 	case readBy(without, rpc.Adapter.Name):
-		return "", ErrCalls
+		return ofCalls, nil
 	case d.IsOfStates() && readBy(without, plain.Name):
 		return ofStates(without), nil
 	}
 	known := violationIn(without)
-	for err == nil && known == nil && violationIn(with) != nil {
-		withdraw(d, violationIn(with))
+	for err == nil && mustYield(with, known != nil) != nil {
+		withdraw(d, mustYield(with, known != nil))
 		with, err = try(ctx, d, sources)
 	}
 	if err != nil || known == nil || violationIn(with) != nil {
@@ -145,8 +149,11 @@ func try(ctx context.Context, d *draft.Draft, sources []check.Source) ([]*report
 	return check.All(ctx, sources, check.Options{Adapter: &check.Choice{Adapter: m.Adapter()}, OnlyLogs: true})
 }
 
-// withdraw takes a row out of the draft that a violation rests on.
+// withdraw takes a row out of the draft that a finding rests on.
 func withdraw(d *draft.Draft, f *report.Finding) {
+	if f.Rule == adapters.UnknownValue && d.Ignore(f.Line) {
+		return
+	}
 	where := fmt.Sprintf("line %d", f.Pos.Line)
 	if len(d.Files) > 1 {
 		where += " of " + f.Pos.Source
@@ -157,9 +164,28 @@ func withdraw(d *draft.Draft, f *report.Finding) {
 	}
 }
 
+// mustYield returns a finding for which the draft must change, or nil. The logs may be known to be faulty.
+func mustYield(with []*report.Report, isFaulty bool) *report.Finding {
+	if isFaulty {
+		return firstIn(with, func(f *report.Finding) bool { return f.Rule == adapters.UnknownValue })
+	}
+	return cmp.Or(violationIn(with), findingIn(with))
+}
+
+// findingIn returns the first finding that a wrong row may have caused, even if it is inconclusive.
+func findingIn(reports []*report.Report) *report.Finding {
+	return firstIn(reports, func(f *report.Finding) bool {
+		return !f.Rule.Quality() && !f.Rule.Alarm() || f.Rule == adapters.UnknownValue
+	})
+}
+
 func violationIn(reports []*report.Report) *report.Finding {
+	return firstIn(reports, func(f *report.Finding) bool { return f.Verdict() == replay.Violation })
+}
+
+func firstIn(reports []*report.Report, is func(*report.Finding) bool) *report.Finding {
 	for _, r := range reports {
-		if at := slices.IndexFunc(r.Findings, func(f *report.Finding) bool { return f.Verdict() == replay.Violation }); at >= 0 {
+		if at := slices.IndexFunc(r.Findings, is); at >= 0 {
 			return r.Findings[at]
 		}
 	}

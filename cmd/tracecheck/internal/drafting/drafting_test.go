@@ -39,11 +39,11 @@ func TestPrograms(t *testing.T) {
 		t.Run(strings.TrimPrefix(run, samples), func(t *testing.T) {
 			t.Parallel()
 			own, err := Mapping(t.Context(), []string{run}, nil)
+			require.NoError(t, err)
 			if strings.Contains(run, "maelstrom") {
-				require.ErrorIs(t, err, ErrCalls)
+				require.Equal(t, ofCalls, own)
 				return
 			}
-			require.NoError(t, err)
 			isViolation := verdictOf(t, run, "") == replay.Violation
 			require.Equal(t, isViolation, verdictOf(t, run, own) == replay.Violation, own)
 
