@@ -17,7 +17,7 @@ type odds struct {
 	change       float64 // that a call is a change of the voters
 	transfer     float64 // that a call is a transfer of the leadership
 
-	crashInOverwrite float64 // that a server is killed while it replaces entries or its term, or just after
+	crashInOverwrite float64 // that a server is killed while it replaces entries, or just after it has relied on its term or its vote
 	crashUnsynced    float64 // that a server is killed if it speaks before it has synced
 
 	loss      float64 // that a message is lost

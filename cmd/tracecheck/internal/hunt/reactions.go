@@ -34,6 +34,7 @@ type eventKind struct {
 	leads, reconfigures, answers bool   // it has begun to lead, has begun to use other voters, or has answered a client
 	grows, overlaps              bool   // it has got new entries, or a new leader's entries where it had some
 	shortens                     bool   // those end before its own did
+	refusesRival                 bool   // it has refused a candidate in a term in which it has voted
 	follows, hasVoted            bool   // it has accepted its first request of a term's leader, and had voted in that term
 	hasLedBefore                 bool   // it begins to lead, or its entries overlap, and it has led before in this life
 	unsynced                     string // see [power.Disk.Unsynced]
@@ -82,6 +83,9 @@ func (w *walker) stepAndReact() {
 		w.restart(name)
 		w.forceTimeout(name) // before a vote or an entry can store its term
 	case h.follows && h.hasVoted && w.happens(w.odds.late):
+		w.repeatVoteRequests(name)
+	case h.refusesRival && w.happens(w.odds.crashInOverwrite*rarity):
+		w.restart(name)
 		w.repeatVoteRequests(name)
 	case h.shortens && w.happens(w.odds.crashInOverwrite):
 		w.kill(name)
@@ -134,6 +138,8 @@ func (w *walker) observeSend(name string, m *message, h *eventKind) {
 	switch {
 	case m.is(ask, vote) && m.agrees:
 		w.votedIn[name] = max(w.votedIn[name], m.term)
+	case m.is(vote):
+		h.refusesRival = w.votedIn[name] == m.term
 	case m.is(ack) && m.agrees && m.term > w.followedIn[name]:
 		w.followedIn[name] = m.term
 		h.follows, h.hasVoted = true, w.votedIn[name] == m.term
