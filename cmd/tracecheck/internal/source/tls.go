@@ -97,7 +97,7 @@ func (p properties) authorities(ca string) (pool *x509.CertPool, err error) {
 	case key == "" || p[key] == "probe":
 		return nil, nil
 	case key == "ssl.truststore.location" && !p.isPEM("ssl.truststore"):
-		return nil, errors.New("ssl.truststore.location: only ssl.truststore.type=PEM can be read; export the store with keytool -list -rfc, and give ca=FILE")
+		return p.trusted()
 	default:
 		text, err = p.pem(key)
 	}
@@ -121,7 +121,7 @@ func (p properties) certificates() ([]tls.Certificate, error) {
 	case chain == "" || private == "":
 		return nil, fmt.Errorf("%s: a client certificate needs both the certificate and its key", chain+private)
 	case private == "ssl.keystore.location" && !p.isPEM("ssl.keystore"):
-		return nil, errors.New("ssl.keystore.location: only ssl.keystore.type=PEM can be read; convert the store with openssl pkcs12 -nodes")
+		return p.identities()
 	}
 	chainText, err := p.pem(chain)
 	if err != nil {
