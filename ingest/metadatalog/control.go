@@ -2,9 +2,8 @@ package metadatalog
 
 import (
 	"encoding/binary"
-	"strconv"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/ingest/message"
 )
@@ -47,41 +46,38 @@ func appendVoterSet(line, key, value []byte) (_ []byte, known bool) {
 	return line, true
 }
 
-// leaderChange decodes the first record of a control batch, if it is a readable LeaderChange.
-func leaderChange(b *Batch) (change kmsg.LeaderChangeMessage, ok bool) {
-	if !b.Control || b.Codec != 0 || b.Count < 1 {
-		return change, false
+// leaderChangeMessage is the message definition of the record that begins an epoch.
+var leaderChangeMessage = message.MustParse(`
+0 LeaderChangeMessage 0-1
+	Version int16 0+
+	LeaderId int32 0+
+	Voters []struct 0+
+		VoterId int32 0+
+		VoterDirectoryId uuid 1+
+	GrantingVoters []struct 0+
+		VoterId int32 0+
+		VoterDirectoryId uuid 1+
+`)[0]
+
+// leaderChange returns the first record of a control batch if it is a readable LeaderChange, as kafka-dump-log prints it from version 4.1 on.
+func leaderChange(b *Batch) (change []byte, ok bool) {
+	if !b.Control {
+		return nil, false
 	}
-	length, n := binary.Varint(b.Records)
-	if n <= 0 || length < 0 || length > int64(len(b.Records)-n) {
-		return change, false
+	records := b.All()
+	_, key, value, _, _ := records.Next() // a record that cannot be read has no key
+	if len(key) < 4 || binary.BigEndian.Uint16(key[2:]) != typeLeaderChange || len(value) < 2 {
+		return nil, false
 	}
-	var record kmsg.Record
-	if record.ReadFrom(b.Records[:n+int(length)]) != nil || len(record.Key) < 4 || binary.BigEndian.Uint16(record.Key[2:]) != typeLeaderChange {
-		return change, false
-	}
-	return change, change.ReadFrom(record.Value) == nil
+	c := message.Cursor{B: value}
+	change = leaderChangeMessage.Append(nil, &c, int64(binary.BigEndian.Uint16(value)))
+	return change, !c.Failed
 }
 
-// appendChange writes a LeaderChange as kafka-dump-log does from version 4.1 on.
-func appendChange(line []byte, c *kmsg.LeaderChangeMessage) []byte {
-	line = append(line, ` LeaderChange: {"version":`...)
-	line = strconv.AppendInt(line, int64(c.Version), 10)
-	line = append(line, `,"leaderId":`...)
-	line = strconv.AppendInt(line, int64(c.LeaderID), 10)
-	line = appendVoters(append(line, `,"voters":[`...), c.Voters)
-	line = appendVoters(append(line, `],"grantingVoters":[`...), c.GrantingVoters)
-	return append(line, "]}"...)
-}
-
-func appendVoters(line []byte, voters []kmsg.LeaderChangeMessageVoter) []byte {
-	for i, v := range voters {
-		if i > 0 {
-			line = append(line, ',')
-		}
-		line = append(line, `{"voterId":`...)
-		line = strconv.AppendInt(line, int64(v.VoterID), 10)
-		line = append(line, '}')
+// votersIn returns the ids of the voters that a LeaderChange lists.
+func votersIn(change []byte) (ids []string) {
+	for _, id := range gjson.GetBytes(change, "voters.#.voterId").Array() {
+		ids = append(ids, id.Raw)
 	}
-	return line
+	return ids
 }

@@ -208,12 +208,8 @@ func addVoters(d *survivors.Disk, b *Batch, index uint64) {
 	if !b.Control {
 		return
 	}
-	if change, ok := leaderChange(b); ok && len(change.Voters) > 0 && d.System == static {
-		c := survivors.Config{Index: index}
-		for _, v := range change.Voters {
-			c.Voters = append(c.Voters, strconv.Itoa(int(v.VoterID)))
-		}
-		d.Configs = append(d.Configs, c)
+	if change, ok := leaderChange(b); ok && votersIn(change) != nil && d.System == static {
+		d.Configs = append(d.Configs, survivors.Config{Index: index, Voters: votersIn(change)})
 	}
 	for records := b.All(); ; {
 		_, key, value, ok, err := records.Next()

@@ -263,7 +263,7 @@ func appendBatch(line []byte, b *Batch) []byte {
 	line = strconv.AppendUint(append(line, " crc: "...), uint64(b.CRC), 10)
 	line = append(line, " isvalid: true"...)
 	if change, ok := leaderChange(b); ok {
-		line = appendChange(line, &change)
+		line = append(append(line, " LeaderChange: "...), change...)
 	}
 	return line
 }

@@ -3,8 +3,6 @@ package recordbatch
 import (
 	"encoding/binary"
 	"hash/crc32"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // Message formats 0 and 1 have no batches. A message is its offset, its length, a CRC-32, the format, attributes, in
@@ -51,7 +49,7 @@ func parseOld(all []byte) (m oldMessage, ok bool) {
 
 // inner returns the messages in a compressed one, with their offsets in the log. It returns nil if they cannot be read.
 func (m oldMessage) inner() (all []oldMessage) {
-	plain, err := decompressor().Decompress(m.value, kgo.CompressionCodecType(m.attributes&codecBits))
+	plain, err := decompress(m.value, int(m.attributes&codecBits))
 	if err != nil {
 		return nil
 	}

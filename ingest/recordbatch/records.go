@@ -3,9 +3,6 @@ package recordbatch
 import (
 	"encoding/binary"
 	"errors"
-	"sync"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // Records goes through the records of a batch.
@@ -24,14 +21,12 @@ func (b *Batch) All() Records {
 	return Records{rest: b.Records, Left: b.Count, base: b.Base, last: b.Last}
 }
 
-var decompressor = sync.OnceValue(func() kgo.Decompressor { return kgo.DefaultDecompressor() })
-
 // Decompressed is like [Batch.All], but also opens a compressed batch. If that fails, there are no records.
 func (b *Batch) Decompressed() Records {
 	if b.Codec == 0 {
 		return b.All()
 	}
-	plain, err := decompressor().Decompress(b.Records, kgo.CompressionCodecType(b.Codec))
+	plain, err := decompress(b.Records, int(b.Codec))
 	if err != nil {
 		return Records{}
 	}

@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -120,6 +121,42 @@ var never = []string{"os", "io", "net", "log", "time", "sync", "unsafe", "math/r
 
 // network are the beginnings of the imports that reach other machines. Neither the command nor check has any.
 var network = []string{"net/http", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go/pkg/kgo", "github.com/prometheus/"}
+
+// kafkaClients are the modules that speak Kafka's protocol. They would double the foreign code in a program that only checks files.
+var kafkaClients = []string{"github.com/twmb/franz-go", "github.com/segmentio/kafka-go"}
+
+// TestNoKafkaClient: neither the library nor a recorder compiles one, through any import.
+func TestNoKafkaClient(t *testing.T) {
+	isClient := func(imported string) bool {
+		return slices.ContainsFunc(kafkaClients, func(client string) bool { return strings.HasPrefix(imported, client) })
+	}
+	for _, dir := range []string{".", "rpcrecorder", "huntserver", "adapters/etcdraft/recorder", "adapters/hashicorp/recorder"} {
+		for imported, by := range foreignImports(t, dir) {
+			if isClient(imported) {
+				t.Errorf("%s must compile no Kafka client, but %s imports %s", dir, by, imported)
+			}
+		}
+	}
+	require.True(t, slices.ContainsFunc(slices.Collect(maps.Keys(foreignImports(t, "cmd/tracecheck"))), isClient), "the search misses those of the command")
+}
+
+// foreignImports returns what a package and those of ours below it import of others, each with one package that does so.
+func foreignImports(t *testing.T, dir string) map[string]string {
+	foreign, context := map[string]string{}, build.Default
+	context.BuildTags = []string{"with_tla"} // the recorder for etcd has its whole code only with it
+	for dirs, next := []string{dir}, 0; next < len(dirs); next++ {
+		p, err := context.ImportDir(filepath.Join("..", "..", "..", dirs[next]), 0)
+		require.NoError(t, err)
+		for _, imported := range p.Imports {
+			if inside, ours := strings.CutPrefix(imported+"/", module+"/"); !ours {
+				foreign[imported] = dirs[next]
+			} else if inside = filepath.Clean(inside); !slices.Contains(dirs, inside) {
+				dirs = append(dirs, inside)
+			}
+		}
+	}
+	return foreign
+}
 
 // TestImports reads the imports of every file that is built into the program.
 // Tests may look at whatever they need.
