@@ -14,12 +14,13 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 )
 
-// Unexplained is a warning or an error that no rule, alarm or incident accounts for. It changes no verdict.
+// Unexplained is a warning or an error that no rule, alarm or incident accounts for, or any such line that makes up most of a log.
+// It changes no verdict.
 type Unexplained struct {
-	Level   string   // "warning", "error" or "fatal"
+	Level   string   // "warning", "error" or "fatal"; "info" for a lower level or none
 	Text    string   // the message of its first line
 	Servers []string // those whose logs have it; empty if the trace has one log
-	Count   uint64   // its lines, which differ only in numbers, ids and addresses
+	Count   uint64   // its lines, which differ only in numbers, ids and addresses; an estimate for "info"
 	First   Position
 	Time    int64 // of the first line, in nanoseconds since 1970; 0 if it has none
 
@@ -41,6 +42,9 @@ func (r *Report) Notable() []Unexplained {
 
 // Sentence says who logged the message, and how often: `n1 logged the warning "…" 5 times`.
 func (u *Unexplained) Sentence() string {
+	if u.Level == "info" {
+		return fmt.Sprintf(`%s logged "%s" in most lines of %s`, u.who(), u.Text, prose.Choose(max(1, len(u.Servers)), "its log", "their logs"))
+	}
 	what := map[string]string{"warning": "the warning", "error": "the error", "fatal": "the fatal error"}[u.Level]
 	text := fmt.Sprintf(`%s logged %s "%s"`, u.who(), what, u.Text)
 	if u.Count == 2 {
@@ -154,7 +158,7 @@ func (r *Report) errorNotes() (notes []replay.Note) {
 	if r.Summary.Verdict != replay.Inconclusive || r.Files != "" || r.Lines.Read > longestExcerpt {
 		return nil
 	}
-	errors := slices.DeleteFunc(slices.Clone(r.Unexplained), func(u Unexplained) bool { return u.Level == "warning" })
+	errors := slices.DeleteFunc(slices.Clone(r.Unexplained), func(u Unexplained) bool { return u.Level == "warning" || u.Level == "info" })
 	slices.SortStableFunc(errors, func(a, b Unexplained) int { return cmp.Compare(a.First.Line, b.First.Line) })
 	for _, u := range errors[:min(len(errors), most)] {
 		notes = append(notes, replay.Note{Topic: "error", Text: u.First.within() + ": " + u.Text})

@@ -8,4 +8,6 @@
 //
 // The [Tally] of that log finds their level, and groups them by their words, without numbers, ids and addresses. [Rank]
 // joins the tallies of all servers. It puts this message early if only n1 has it, and if it began while n1 ran.
+//
+// A line of a lower level counts only if it makes up most of its log.
 package unexplained

@@ -16,7 +16,7 @@ const (
 	fatal
 )
 
-var levelNames = map[level]string{warning: "warning", failure: "error", fatal: "fatal"}
+var levelNames = map[level]string{calm: "info", warning: "warning", failure: "error", fatal: "fatal"}
 
 // levelWords are the levels as loggers write them, in lower case.
 var levelWords = map[string]level{

@@ -53,12 +53,26 @@ func Rank(logs []Log, explains func(time int64) bool) (ranked []Message) {
 			cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref), cmp.Compare(a.Key, b.Key),
 		)
 	})
-	return ranked
+	return withFloodShown(ranked)
+}
+
+// withFloodShown moves a message that is most of a log up to the last place that a summary shows.
+func withFloodShown(ranked []Message) []Message {
+	const lastShown = 2
+	at := slices.IndexFunc(ranked, func(m Message) bool { return m.Level == levelNames[calm] && !m.Ordinary })
+	if at <= lastShown {
+		return ranked
+	}
+	flood := ranked[at]
+	return slices.Insert(slices.Delete(ranked, at, at+1), lastShown, flood)
 }
 
 // score says how likely a message is to name a cause. One level counts as much as a hundred times as many lines. An error
 // during a start is not held against it, since a start that fails prints nothing later.
 func (j *joined) score(onEveryServer bool) float64 {
+	if j.first.level == calm { // see [withFloodShown]
+		return 0
+	}
 	return 2*float64(j.first.level) + math.Log10(float64(j.Message.Count)) +
 		count(!onEveryServer) + 3*count(j.whileRunning || j.first.level > warning) - 3*count(j.first.symptom)
 }
@@ -76,11 +90,17 @@ func join(logs []Log) map[uint64]*joined {
 		if l.Tally == nil {
 			continue
 		}
-		for key, g := range l.groups {
+		add := func(key uint64, g *group) {
 			if all[key] == nil {
 				all[key] = &joined{Message: Message{Key: key}}
 			}
 			all[key].add(l, g)
+		}
+		for key, g := range l.groups {
+			add(key, g)
+		}
+		if key, g := l.flood(); g != nil {
+			add(key, g)
 		}
 	}
 	return all

@@ -20,6 +20,8 @@ type Tally struct {
 	started uint64 // the value of lines at the last start of the process; 0 if none was seen
 
 	restarted bool // more than one start was seen
+
+	floods floods
 }
 
 // group is the lines of one log with the same message.
@@ -57,6 +59,7 @@ func (t *Tally) Explained(line []byte, starts bool) {
 	if t.newest != nil {
 		t.finishNewest(line)
 	}
+	t.floods.interrupt()
 	if starts {
 		t.restarted = t.restarted || t.started > 0 && t.lines > t.started+oneStart
 		t.started = t.lines
@@ -78,14 +81,19 @@ func (t *Tally) See(line []byte, ref spec.Ref) {
 		t.finishNewest(line)
 	}
 	if level, end := t.levels.of(line); level > calm {
+		t.floods.interrupt()
 		t.count(line, ref, level, messageOf(line, end))
+	} else {
+		t.floods.see(line, end, ref)
 	}
 }
 
-// Keeper picks the lines that a tally needs from those that skimming skips: warnings and errors, and what may continue them.
+// Keeper picks the lines that a tally needs from those that skimming skips: warnings and errors, what may continue them, and a sample
+// of the rest.
 type Keeper struct {
 	levels       levels
 	afterWarning bool
+	sampler      sampler
 }
 
 // Keep implements [ingest.Keeper].
@@ -93,7 +101,7 @@ func (k *Keeper) Keep(line []byte, first bool) bool {
 	level, _ := k.levels.of(line)
 	mayContinue := level == noLevel && (first || k.afterWarning)
 	k.afterWarning = level > calm
-	return k.afterWarning || mayContinue
+	return k.afterWarning || mayContinue || k.sampler.picks()
 }
 
 // Skipped counts the lines that were skipped before a record, with a [Keeper].
@@ -114,6 +122,7 @@ func (t *Tally) Skipped(run ingest.Skimmed) {
 // passTo counts lines that continue no message and are no warning, up to a total.
 func (t *Tally) passTo(lines uint64) {
 	if lines > t.lines {
+		t.floods.unseen += lines - t.lines
 		t.lines, t.newest = lines, nil
 	}
 }

@@ -104,6 +104,7 @@ func TestRanking(t *testing.T) {
 	require.Equal(t, []string{
 		"n2 error 1: the license has run out",
 		"n1 warning 1: the key service says no",
+		"n1,n2 info 300: all is well",
 		"n1,n2 warning 2: the cache is cold",
 		"n1 warning 1: this flag is unknown",
 		"n2 warning 1: rejecting vote request since we have a leader (ordinary)",
@@ -120,7 +121,7 @@ func TestFloodFromTheFirstLine(t *testing.T) {
 	for range 20 {
 		lines = append(lines, "[WARN] the pool is used up", "…")
 	}
-	require.Equal(t, []string{"n1,n2 warning 40: the pool is used up"}, described(never, tallyOf(lines...), tallyOf(lines...)))
+	require.Equal(t, []string{"n1,n2 warning 40: the pool is used up", "n1,n2 info 4000: all is well"}, described(never, tallyOf(lines...), tallyOf(lines...)))
 }
 
 func TestSymptoms(t *testing.T) {
