@@ -51,7 +51,8 @@ func isFolderLink(path string) bool {
 // skipUnrecognised drops the traces of the files in a folder or archive that are empty or that no adapter recognises, since a
 // bundle has hundreds. One that may be the log of another server keeps or gets a trace, and so keeps the run from
 // passing: it is named like a recognised log, or lies in the same folder. The folder does not count in an archive, nor for a
-// file that is written unlike the logs, nor for one that has no times and another extension.
+// file that is written unlike the logs, nor for one that has no times and another extension. An empty file is never a
+// trace beside others: if it is the log of a silent member, the roster has counted it.
 func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
 	inputs := map[string]Input{}
 	for _, in := range files {
@@ -80,10 +81,10 @@ func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
 		if !in.Found || !t.unrecognised && !t.empty {
 			return false
 		}
-		namedAlike := names[logname.Unnumbered(t.Path)] && !t.empty
+		namedAlike := names[logname.Unnumbered(t.Path)]
 		otherKind := t.undated && isOtherKind(t.Path, extensions) || s.file(in.File).layouts.unlike(ofServers)
 		neighbour := folders[filepath.Dir(t.Path)] && !crowded[filepath.Dir(t.Path)] && !in.InArchive && !otherKind
-		if namedAlike || neighbour {
+		if !t.empty && (namedAlike || neighbour) {
 			return false
 		}
 		s.Skip(t.Path, nil)

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -60,7 +61,15 @@ func (c *Cluster) emptyBeside(unread []*Log) []*Log {
 
 // isEmptyBeside reports whether a file is empty, and named like a log of the cluster.
 func (c *Cluster) isEmptyBeside(l *Log) bool {
-	return l.Empty() && !l.broken && l.lines == 0 && slices.ContainsFunc(logsOf(c.Servers), l.isNamedLike)
+	logs := logsOf(c.Servers)
+	return l.Empty() && !l.broken && l.lines == 0 && slices.ContainsFunc(logs, l.isNamedLike) && !l.isSideLog(logs)
+}
+
+// isSideLog reports whether a file lies in the folder of one server, beside the log of another name that this server has written. Each
+// node of Kafka has a controller.log and a state-change.log, and leaves one of them empty.
+func (l *Log) isSideLog(logs []*Log) bool {
+	neighbours := slices.DeleteFunc(slices.Clone(logs), func(other *Log) bool { return filepath.Dir(other.Path) != filepath.Dir(l.Path) })
+	return len(neighbours) > 0 && !slices.ContainsFunc(neighbours, l.isNamedLike)
 }
 
 func (l *Log) isNamedLike(other *Log) bool {
