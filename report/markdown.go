@@ -99,14 +99,16 @@ func (w *writer) outages(r *Report) {
 		for _, k := range o.Incidents {
 			reasons = append(reasons, r.Story.Incidents[k].Gist())
 		}
-		from, lasted := dated(o.From), ""
+		from, to, lasted := dated(o.From), dated(o.To), ""
 		if o.Group != "" {
 			from += " in " + o.Group
 		}
-		if o.To.Known() {
+		if o.Untimed {
+			to = "not known"
+		} else if o.To.Known() {
 			lasted = time.Duration(o.To.Time - o.From.Time).Round(time.Millisecond).String()
 		}
-		t.AppendRow(table.Row{inline(from), dated(o.To), lasted, inline(cut(cmp.Or(strings.Join(reasons, "; "), "the lines do not say")))})
+		t.AppendRow(table.Row{inline(from), to, lasted, inline(cut(cmp.Or(strings.Join(reasons, "; "), "the lines do not say")))})
 	}
 	w.printf("%s\n\n", Raw(t.RenderMarkdown()))
 	if n := len(all) - maxRows/10; n > 0 {

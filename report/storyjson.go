@@ -65,6 +65,7 @@ type outageDocument struct {
 	Group     string `json:"group"`
 	From      string `json:"from"`
 	To        string `json:"to,omitempty"`
+	Untimed   bool   `json:"untimed,omitempty"`
 	Incidents []int  `json:"incidents"`
 }
 
@@ -209,7 +210,7 @@ func (r *Report) incidentDocuments() []incidentDocument {
 func (r *Report) outageDocuments() []outageDocument {
 	all := []outageDocument{}
 	for _, o := range r.Story.Outages {
-		all = append(all, outageDocument{Group: o.Group, From: stamp(o.From), To: stamp(o.To), Incidents: append([]int{}, o.Incidents...)})
+		all = append(all, outageDocument{Group: o.Group, From: stamp(o.From), To: stamp(o.To), Untimed: o.Untimed, Incidents: append([]int{}, o.Incidents...)})
 	}
 	return all
 }

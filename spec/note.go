@@ -84,6 +84,7 @@ const (
 	RepairDiverged        // the data of the replicas differ
 	RepairQuota           // the database has reached its quota
 	RepairStale           // the server is too far behind to catch up from the log of the others
+	RepairVote            // the server has a new disk, and the voters still list its old one
 )
 
 // Cause classifies the error of a connection.

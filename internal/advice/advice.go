@@ -78,6 +78,7 @@ var looks = map[spec.Repair]string{
 	spec.RepairGroup: "copy the data directory of NAME, and check the other replicas of that group. " +
 		"The directory also holds every other group, and may have the only copy of some",
 	spec.RepairDiverged: "copy the data directories of all members before any of them is restarted or replaced, and find out which members agree",
+	spec.RepairVote:     "find out whether the disk of NAME was replaced or formatted, and whether the old one still exists",
 	spec.RepairQuota:    "find out what has filled the database",
 	spec.RepairStale:    "find out why NAME fell so far behind, and check that a majority of the others is up to date",
 }

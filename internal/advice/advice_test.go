@@ -33,7 +33,7 @@ func TestRepairs(t *testing.T) {
 	for s, r := range repairs {
 		step := For(certain(r.Fault, "n2"), System{Program: s.Name})
 		require.True(t, step.Changes)
-		require.Regexp(t, `^1\. (Stop n2, and copy its data directory|Take a snapshot[^.]*(\. \S+ stands for [^.]*)+)\. 2\. Go on only if `+regexp.QuoteMeta(r.Condition), step.Text)
+		require.Regexp(t, `^1\. (Stop n2, and copy its data directory|If the old disk of n2 still exists, keep it\. [^.]*|Take a snapshot[^.]*(\. \S+ stands for [^.]*)+)\. 2\. Go on only if `+regexp.QuoteMeta(r.Condition), step.Text)
 		require.Greater(t, len(Numbered(step.Text)), 4)
 		namesProgram := r.Fault == spec.RepairQuota // only etcd has these messages
 		require.Equal(t, namesProgram, For(certain(r.Fault, "n2"), System{Adapter: s.Adapter()}).Changes, "another program may have that adapter")

@@ -27,6 +27,9 @@ func (s System) candidates() []*systems.System {
 // HasPartitions reports whether the data of clients is in partitions, which the system's Raft only manages.
 func (s System) HasPartitions() bool { return s.known().HasPartitions }
 
+// SkipsTerm reports whether a leader that has lost its majority may move to the next term without a campaign.
+func (s System) SkipsTerm() bool { return s.known().SkipsTerm }
+
 // known returns the program. It has no parts if it is not known, or may be one of several.
 func (s System) known() *systems.System {
 	if all := s.candidates(); len(all) == 1 && !all[0].Library {

@@ -10,6 +10,7 @@ var Kafka = &System{
 	Manual:   "https://kafka.apache.org/documentation/#kraft",
 
 	HasPartitions: true,
+	SkipsTerm:     true,
 
 	Disks:    &Disks{Name: "Kafka", Entry: "record", Term: "epoch", Member: "node ", FromZero: true},
 	Recovery: kafkaRecovery,
@@ -91,6 +92,41 @@ var Kafka = &System{
 
 	Troubles: []Message{
 		{
+			Text:     "the controller returned error DUPLICATE_BROKER_REGISTRATION",
+			Kind:     spec.Trouble,
+			Means:    "was refused by the controller, because another broker with the same node.id is registered",
+			Next:     duplicateBroker,
+			Versions: "3.9 to 4.4",
+			Recorded: `[2026-12-30 21:01:30,705] INFO [BrokerLifecycleManager id=2] Unable to register broker 2 because the controller returned error DUPLICATE_BROKER_REGISTRATION (org.apache.kafka.server.BrokerLifecycleManager)`,
+		},
+		{
+			Text:     "event failed with DuplicateBrokerRegistrationException",
+			Kind:     spec.Trouble,
+			Means:    "refused a broker, because another one with the same node.id is registered",
+			Next:     duplicateBroker,
+			Versions: "3.9 to 4.4",
+			Recorded: `[2026-12-30 21:01:30,704] INFO [QuorumController id=1] registerBroker: event failed with DuplicateBrokerRegistrationException in 204 microseconds. Exception message: Another broker is registered with that broker id. If the broker was recently restarted this should self-resolve once the heartbeat manager expires the broker's session. (org.apache.kafka.controller.QuorumController)`,
+		},
+		{
+			Text:     "that doesn't match the local key",
+			Pattern:  `sent a voter key \(.*?directoryId=(?:Optional\[)?(?P<old>[\w-]+)`,
+			Kind:     spec.Trouble,
+			Means:    "has no vote: it has a new directory id, and the voters still list its old one, ${old}",
+			Next:     "find out whether its disk was replaced or formatted, and whether the old one still exists",
+			Repair:   spec.RepairVote,
+			Versions: "3.9 to 4.4",
+			Recorded: `[2026-12-30 18:32:28,660] INFO [RaftManager id=3] Leader sent a voter key (Optional[ReplicaKey(id=3, directoryId=AwMDAwMDAwMDAwMDAwMDAw)]) in the BEGIN_QUORUM_EPOCH request that doesn't match the local key (OptionalInt[3], 8WDTn2BfOoW4vpO9pn2owQ); returning INVALID_VOTER_KEY (org.apache.kafka.raft.KafkaRaftClient)`,
+		},
+		{
+			Text:     "didn't match the receiver's replica key",
+			Pattern:  `replica key: \S+ \(id: (?P<voter>\d+) `,
+			Kind:     spec.Trouble,
+			Means:    "gets no vote from server ${voter}, which has another directory id than the voters list",
+			Next:     "find out whether the disk of that server was replaced or formatted. It votes again only after remove-controller and add-controller; with its log, the report has those steps",
+			Versions: "3.9 to 4.4",
+			Recorded: `[2026-12-30 18:32:28,705] INFO [RaftManager id=1] Voter key for VOTE or BEGIN_QUORUM_EPOCH request didn't match the receiver's replica key: 127.0.0.1:24023 (id: 3 rack: null isFenced: false) (org.apache.kafka.raft.KafkaRaftClient)`,
+		},
+		{
 			Text: "INCONSISTENT_CLUSTER_ID",
 			Kind: spec.Misconfigured, Cause: spec.OtherCluster,
 			Means:    "and another node belong to different clusters",
@@ -108,7 +144,7 @@ var Kafka = &System{
 			Text:     "unable to register with the controller quorum",
 			Kind:     spec.Trouble,
 			Means:    "shut down because it could not register with the controllers",
-			Next:     "check the controllers in its configuration, and whether they had a leader",
+			Next:     "look for the controller's refusal in the lines before. Only if there is none, check the controllers in its configuration",
 			Versions: "2.8 to 3.9",
 			Built:    `[2026-03-02 10:00:00,000] ERROR [BrokerLifecycleManager id=1] Shutting down because we were unable to register with the controller quorum. (kafka.server.BrokerLifecycleManager)`,
 		},
@@ -215,3 +251,8 @@ var Kafka = &System{
 		"apiKey=CONTROLLER_REGISTRATION",
 	},
 }
+
+// duplicateBroker is the next step for a registration that is refused. A broker that has crashed is refused until its old session ends.
+const duplicateBroker = "that ends by itself if the broker had crashed seconds before. Otherwise two brokers have one node.id: stop the newer one, " +
+	"and give it an id and an empty log directory of its own. Then check the partitions with `tracecheck check kraft://CONTROLLER:9093`, " +
+	"since even a refused broker can take some offline"

@@ -1,7 +1,17 @@
 package systems
 
-// kafkaRecovery is for a quorum with its voters in controller.quorum.voters.
-var kafkaRecovery = &Recovery{Tasks: kafkaTasks}
+import "github.com/tracecheck/tracecheck/spec"
+
+// kafkaRecovery is for a quorum with its voters in controller.quorum.voters. Only the other kind can need its repair, which a line proves.
+var kafkaRecovery = &Recovery{
+	Tasks: kafkaTasks,
+	Repairs: []Repair{{
+		Fault:     spec.RepairVote,
+		Copy:      "If the old disk of NAME still exists, keep it. Start any other voter that is stopped.",
+		Condition: "the quorum has a leader, which needs a majority of all voters without this one",
+		Task:      renewVote,
+	}},
+}
 
 // KafkaDynamic is Kafka with its voters in the log (kraft.version 1). Only a disk shows that, so it is not in [All].
 var KafkaDynamic = &System{Name: Kafka.Name, Manual: Kafka.Manual, Disks: Kafka.Disks, Recovery: &Recovery{Tasks: kafkaDynamicTasks}}
@@ -9,6 +19,11 @@ var KafkaDynamic = &System{Name: Kafka.Name, Manual: Kafka.Manual, Disks: Kafka.
 var kafkaTasks = map[Task][]Step{
 	Replace: always(caughtUp, replaceEach+moveMetadata+" Format it: `"+format+"`. Start it."),
 	NoWay:   kafkaNoWay,
+	renewVote: always(
+		"Find its old directory id among the voters: `"+quorumTool+" describe --status`.",
+		"Remove that voter: `"+quorumTool+" remove-controller --controller-id MEMBER --controller-directory-id ITS-OLD-DIRECTORY-ID`.",
+		"On its host, make it a voter again: `kafka-metadata-quorum.sh --command-config ITS-PROPERTIES --bootstrap-controller CONTROLLER add-controller`.",
+	),
 }
 
 var kafkaDynamicTasks = map[Task][]Step{

@@ -49,6 +49,7 @@ const (
 
 	replaceDiverged // Replace, under the alarm that the data differ
 	freeSpace       // get below the quota
+	renewVote       // give a member with a new disk its vote back
 )
 
 // A Step is one thing to do. advice.Fill explains the words in capitals. A command stands between backquotes, and ends its

@@ -41,6 +41,9 @@ type System struct {
 	// HasPartitions says that the data of clients is in partitions with leaders of their own, which its Raft only manages.
 	HasPartitions bool
 
+	// SkipsTerm says that a leader which has lost its majority may move to the next term without a campaign, as in Kafka 4.
+	SkipsTerm bool
+
 	// Election is how long an ordinary election may take with the default settings; 0 if that is not known.
 	Election time.Duration
 

@@ -45,6 +45,9 @@ func (q *analysis) conclude(i *Incident) {
 		}
 	} else if o := i.lostMajority; o != nil {
 		a.LostMajority = o.successionAfter(o.left.at())
+		if o.untimed {
+			a.LostMajority.Wait = 0
+		}
 		i.cite(o.left.Place, LosesMajority)
 	}
 	i.Account, i.Word, i.System = a, q.word, q.system

@@ -150,7 +150,8 @@ func (s *Analysis) Unexplained(part *Analysis) []*record.Moment {
 	return slices.DeleteFunc(slices.Clone(part.Moments), func(m *record.Moment) bool {
 		troubled := m.Kind == record.Troubled
 		harmless := troubled && Weight(m) == 0
-		wentOn := troubled && timeOf(m.Place) <= s.bootstrapped && s.During(m.Complaint.Until) != nil // from the first start into an incident
+		beganAtFirstStart := troubled && timeOf(m.Place) <= s.bootstrapped
+		wentOn := beganAtFirstStart && s.During(m.Complaint.Until) != nil && !s.StatesCause(m) // into an incident, which it does not explain
 		aboutElection := !troubled || m.Complaint.Kind == spec.NoMajority
 		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection) && !s.separate(part, m)
 		return harmless || wentOn || follows || part.DuringBootstrap(m)

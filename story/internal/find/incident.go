@@ -92,6 +92,10 @@ type Outage struct {
 	Group     string       // empty for the only group of a trace
 	From, To  record.Place // To is not known while it lasts
 	Incidents []int        // those that explain it, by their index in [Analysis.Incidents]
+
+	// Untimed says that it has ended, but that the lines do not show when: somebody may have led unseen, or the clocks may differ. To is
+	// then the same as From.
+	Untimed bool
 }
 
 // covers reports whether a line of that time may be a consequence of the incident.

@@ -195,11 +195,10 @@ func (q *analysis) findOutages() {
 			continue
 		}
 		o.outage, o.lostAt = true, from
-		if o.next != nil && (!q.measures(o, from) || q.mayMissElection(o, from)) {
-			o.untimed = true
-			continue
-		}
 		outage := Outage{From: from, To: to}
+		if o.next != nil && (!q.measures(o, from) || q.mayMissElection(o, from)) {
+			o.untimed, outage.To, outage.Untimed = true, from, true
+		}
 		if q.groups > 1 {
 			outage.Group = o.group.Name
 		}
@@ -263,8 +262,14 @@ func (q *analysis) mayMissElection(o *leadership, from record.Place) bool {
 		isDown := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Ground != Inferred && i.covers(timeOf(from)) })
 		return s.log != nil && timeOf(s.log.First) > timeOf(from).plus(limit.Settling) && s.foundingStart() == nil && !isDown
 	}
-	return !q.campaigned(o.group, lost+1, won-1) || slices.ContainsFunc(q.servers, absent)
+	first := lost + 1
+	if o.lostMajority() && q.system.SkipsTerm() && !slices.ContainsFunc(q.servers, q.isVoterWithoutLog) {
+		first++ // the leader has begun that term by itself, and any candidate in it would show
+	}
+	return first < won && !q.campaigned(o.group, first, won-1) || slices.ContainsFunc(q.servers, absent)
 }
+
+func (q *analysis) isVoterWithoutLog(s *server) bool { return s.log == nil && !q.isObserver(s.name) }
 
 // writerOf returns the server that has an event at a line, or nil.
 func (q *analysis) writerOf(line record.Place) *server {
