@@ -33,6 +33,7 @@ var accidents = []accident{
 	{name: "founder-formatted", options: Options{Standalone: []int{1}}, happens: founderFormatted, expectations: ofFounder},
 	{name: "KAFKA-19489", options: Options{Standalone: []int{1}, Static: true}, happens: standaloneBesideStatic, expectations: ofSplit},
 	{name: "no-majority", happens: noMajority, expectations: ofNoMajority},
+	{name: "replaced-disk", happens: replacedDisk, expectations: ofReplacedDisk},
 	{name: "candidate-again", options: onCue, happens: candidateAgain, expectations: ofTwoLeaders, inKafka3: ofHandover},
 	{name: "follower-again", options: onCue, happens: followerAgain, expectations: ofHandover},
 	{name: "missed-voters", options: onCue, happens: missedVoters, expectations: ofMissedVoters},

@@ -21,7 +21,7 @@ var (
 	reuse         = flag.Bool("reuse", false, "with -keep: check the recordings that are there, and do not play them again")
 	versions      = flag.String("versions", newest+",3.9.2", "versions of Apache Kafka")
 	scenarios     = flag.String("scenarios", "", "scenarios, or all (default: those that CI plays)")
-	withAccidents = flag.Bool("accidents", false, "also play the accidents of the quorum, unless -scenarios is given")
+	withAccidents = flag.Bool("accidents", false, "also play the accidents of the quorum and of partitions, unless -scenarios is given")
 	program       = flag.String("program", "", "the tracecheck to test (default: it is built)")
 	level         = flag.String("level", "INFO", "level of the raft loggers; in the tour of the first version TRACE")
 )
@@ -77,6 +77,10 @@ func TestKafka(t *testing.T) {
 		run("hanging", func(t *testing.T) { hanging(t, r, checker) })
 		run("unclean", func(t *testing.T) { unclean(t, r, checker) })
 		run("offline", func(t *testing.T) { offline(t, r, checker) })
+		run("stop-orders", func(t *testing.T) { stopOrders(t, r, checker) })
+		run("no-safe-order", func(t *testing.T) { noSafeOrder(t, r, checker) })
+		run("writes", func(t *testing.T) { healthAndWrites(t, r, checker) })
+		run("duplicate-id", func(t *testing.T) { duplicateID(t, r, checker) })
 		run("retained", func(t *testing.T) { retained(t, r, checker) })
 		run("alerts", func(t *testing.T) { alerts(t, r, checker) })
 		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview
@@ -87,6 +91,7 @@ func TestKafka(t *testing.T) {
 			run("broker-crashes", func(t *testing.T) { brokerCrashes(t, r, checker) })
 			run("guarded-listener", func(t *testing.T) { guardedListener(t, r, checker) })
 			run("client-certificates", func(t *testing.T) { clientCertificates(t, r, checker) })
+			run("java-stores", func(t *testing.T) { javaStores(t, r, checker) })
 			run("rolling-upgrade", func(t *testing.T) { rollingUpgrade(t, r, checker) })
 			run("aged", func(t *testing.T) { aged(t, r, checker) })
 			run("survivors", func(t *testing.T) { survivors(t, r, checker) })
@@ -115,6 +120,9 @@ func cacheFolder(t *testing.T) string {
 	return filepath.Join(user, "tracecheck", "kafka")
 }
 
+// ofPartitions are the scenarios in which partitions go offline. They are played together with the accidents of the quorum.
+var ofPartitions = []string{"stop-orders", "no-safe-order", "writes", "duplicate-id"}
+
 // chosen reports whether the i-th version plays a scenario.
 func chosen(name string, i int) bool {
 	switch {
@@ -122,7 +130,7 @@ func chosen(name string, i int) bool {
 		return true
 	case *scenarios != "":
 		return slices.Contains(strings.Split(*scenarios, ","), name)
-	case slices.ContainsFunc(accidents, func(a accident) bool { return a.name == name }):
+	case slices.ContainsFunc(accidents, func(a accident) bool { return a.name == name }), slices.Contains(ofPartitions, name):
 		return *withAccidents
 	case i == 0:
 		return slices.Contains([]string{"tour", "snapshots", "consumer-group", "unclean", "failover"}, name)

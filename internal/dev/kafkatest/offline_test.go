@@ -120,7 +120,7 @@ func (o *outage) takesWrites(topic string) func() error {
 }
 
 func (o *outage) electAsPrinted() error {
-	command := regexp.MustCompile("`kafka-leader-election ([^`]+)`").FindStringSubmatch(o.report)
+	command := regexp.MustCompile(`kafka-leader-election (.*? --partition \d+)`).FindStringSubmatch(o.report)
 	if command == nil {
 		return fmt.Errorf("%w: no command in %s", errNotRead, o.report)
 	}
