@@ -203,6 +203,7 @@ bench: build ## measure speed and memory: the tables of docs/performance.md
 	@$(BENCH)
 	@go run ./internal/dev/bench/histories
 	@go test ./internal/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1
+	@go test ./ingest/observer -run '^$$' -bench Poll
 	@go run -C internal/dev/lab ./databases
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs

@@ -157,6 +157,7 @@ func (d *description) member(r replica, own asked.Controller) health.Member {
 	case r.status == "Observer":
 		if m.NonVoter = "observer"; twin >= 0 {
 			m.Name += " (directory " + r.directory + ")"
+			m.Why = cmp.Or(m.Why, d.whyTwice(d.replicas[twin]))
 		}
 		if m.Condition == health.Absent { // the leader lists it for some minutes after it was stopped
 			m.Condition, m.Position = health.Unseen, 0
@@ -169,6 +170,14 @@ func (d *description) member(r replica, own asked.Controller) health.Member {
 		m.Term, m.Why = uint64(max(own.Epoch, 0)), cmp.Or(own.Error, m.Why)
 	}
 	return m
+}
+
+// whyTwice is the note for an observer that fetches, and has the id of another row. It is empty if that is only its former disk.
+func (d *description) whyTwice(twin replica) string {
+	if silence := time.Duration(d.leaderRow().lastFetch-twin.lastFetch) * time.Millisecond; silence > shortSilence {
+		return ""
+	}
+	return "a second process with this node.id fetches too"
 }
 
 // isLeaderNew reports whether no majority has fetched yet. That lasts a moment, or else the leader resigns.

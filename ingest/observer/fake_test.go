@@ -37,9 +37,11 @@ type fake struct {
 	denies   bool               // the user may not describe the quorum
 	replicas []int32            // that have fetched
 	onFetch  func(offset int64) // may be nil
+
+	canned map[int16]kmsg.Response // the answers of a broker, by the key of their request
 }
 
-func newFake(t *testing.T) *fake {
+func newFake(t testing.TB) *fake {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { l.Close() })
@@ -95,6 +97,9 @@ func (f *fake) serve(c net.Conn) {
 func (f *fake) answer(request kmsg.Request) kmsg.Response {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if a := f.canned[request.Key()]; a != nil {
+		return a
+	}
 	switch r := request.(type) {
 	case *kmsg.ApiVersionsRequest:
 		a := r.ResponseKind().(*kmsg.ApiVersionsResponse)
@@ -105,7 +110,12 @@ func (f *fake) answer(request kmsg.Request) kmsg.Response {
 			a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: 60, MaxVersion: 1})
 		}
 		if f.isBroker {
-			a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: 3, MaxVersion: 9})
+			a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: 3, MaxVersion: metadataVersion})
+		}
+		for key, answer := range f.canned {
+			if key != 3 {
+				a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: answer.MaxVersion()})
+			}
 		}
 		return a
 	case *kmsg.DescribeClusterRequest:

@@ -10,7 +10,7 @@ import (
 )
 
 // quorum connects to fakes.
-func quorum(t *testing.T, fakes ...*fake) *Quorum {
+func quorum(t testing.TB, fakes ...*fake) *Quorum {
 	var addresses []string
 	for _, f := range fakes {
 		addresses = append(addresses, f.address)

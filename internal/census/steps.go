@@ -21,13 +21,14 @@ func (l *plan) steps(outages []*stranded) []string {
 	order, isSafe := l.order(risks)
 	var first, last []string
 	if danger := whyNoOrderHelps(risks, isSafe); danger != "" {
-		first, risks = []string{danger + ". So first switch that setting off: " + howToSwitchOff(risks)}, nil
+		first, risks = howToSwitchOff(risks), nil
+		first[0] = danger + ". So first " + first[0]
 	}
 	first = append(first, l.copies(order)...)
 	for _, s := range outages {
 		switch {
 		case s.need == cleanElection:
-			first = append(first, "start a clean election, which loses nothing: "+s.election("preferred"))
+			first = append(first, "a clean election brings "+s.list()+" back, and loses nothing. "+Capitalised(s.election("preferred")))
 		case s.need == moreEvidence:
 			last = append(last, "if "+s.list()+s.choose(" stays", " stay")+" offline, check a controller's address, which shows the eligible replicas")
 		case s.need == aBroker:
@@ -70,15 +71,15 @@ func becauseOf(risks ...*risk) string {
 	return "because " + UncleanSetting + " is true for topic " + allowed[0].Names[0].Topic
 }
 
-// howToSwitchOff returns commands that need no broker. The cluster's default overrides server.properties, but no topic's own setting.
-func howToSwitchOff(risks []*risk) string {
+// howToSwitchOff returns one or two steps, whose commands need no broker. The cluster's default overrides server.properties, but no
+// topic's own setting.
+func howToSwitchOff(risks []*risk) (steps []string) {
 	const most = 20
-	command := func(entity string) string {
-		return "`kafka-configs --bootstrap-controller CONTROLLER:9093 --alter " + entity + " --add-config " + UncleanSetting + "=false`"
+	step := func(whose, entity string) string {
+		return fmt.Sprintf("switch that setting off for %s: `kafka-configs --bootstrap-controller CONTROLLER:9093 --alter %s --add-config %s=false`", whose, entity, UncleanSetting)
 	}
-	var commands []string
 	if slices.ContainsFunc(risks, func(r *risk) bool { return r.topics == nil }) {
-		commands = append(commands, command("--entity-type brokers --entity-default"))
+		steps = append(steps, step("the cluster", "--entity-type brokers --entity-default"))
 	}
 	all := map[string]bool{}
 	for _, r := range risks {
@@ -86,15 +87,13 @@ func howToSwitchOff(risks []*risk) string {
 	}
 	topics := slices.Sorted(maps.Keys(all))
 	if len(topics) > most {
-		topics = append(topics[:most], "every other topic that has the setting")
+		topics = append(topics[:most], "every other one that has the setting")
 	}
 	if len(topics) > 0 {
-		commands = append(commands, command("--entity-type topics --entity-name "+topics[0]))
+		whose := prose.Choose(len(topics), "topic ", "each of the topics ") + prose.List(topics)
+		steps = append(steps, step(whose, "--entity-type topics --entity-name "+topics[0]))
 	}
-	if len(topics) > 1 {
-		commands = append(commands, "the same for "+prose.List(topics[1:]))
-	}
-	return strings.Join(commands, ", and ")
+	return steps
 }
 
 // copies returns the steps that save what a broker drops when it starts.
@@ -183,9 +182,11 @@ func (l *plan) whereToLook() []string {
 		" fenced or out of sync, before you restart any other broker; `kafka-topics --describe --under-replicated-partitions` lists the partitions"}
 }
 
+// election returns a clause with the command.
 func (s *stranded) election(kind string) string {
-	return fmt.Sprintf("`kafka-leader-election --bootstrap-server BROKER:9092 --election-type %s --topic %s --partition %d`", kind, s.Names[0].Topic, s.Names[0].Number) +
-		s.choose("", ", and the same for the others")
+	first := s.Names[0]
+	return s.choose("run ", "run this for each of them: ") +
+		fmt.Sprintf("`kafka-leader-election --bootstrap-server BROKER:9092 --election-type %s --topic %s --partition %d`", kind, first.Topic, first.Number)
 }
 
 // howToElect returns the step for partitions that only an unclean election brings back. It makes the last leader win, if that is known.
@@ -194,15 +195,16 @@ func (s *stranded) howToElect() string {
 	switch {
 	case s.lastLeader == NoLeader:
 		return text + "It elects the first replica that runs, and loses the records which that one lacks. Copy the data of all replicas, " +
-			"put the one with the longest log first with kafka-reassign-partitions, and then run " + s.election("unclean")
+			"put the one with the longest log first with kafka-reassign-partitions, and then " + s.election("unclean")
 	case s.leadsNow, s.leadsLater:
-		return text + fmt.Sprintf("Broker %d led last. It would lead again, so only the records that it has lost itself are gone. While it runs, run ", s.lastLeader) +
+		return text + fmt.Sprintf("Broker %d led last. It would lead again, so only the records that it has lost itself are gone. Once it is unfenced, ", s.lastLeader) +
 			s.election("unclean")
 	}
 	replicas := append([]int32{s.lastLeader}, without(s.replicas, []int32{s.lastLeader})...)
 	file := fmt.Sprintf(`{"partitions":[{"topic":%q,"partition":%d,"replicas":%s}]}`, s.Names[0].Topic, s.Names[0].Number, strings.ReplaceAll(fmt.Sprint(replicas), " ", ","))
-	return text + fmt.Sprintf("Broker %d led last, but a stale replica would be elected before it. So write `%s` into order.json, put broker %[1]d first with ", s.lastLeader, file) +
-		"`kafka-reassign-partitions --bootstrap-server BROKER:9092 --execute --reassignment-json-file order.json`, and only then run " + s.election("unclean")
+	return text + fmt.Sprintf("Broker %d led last, but a stale replica would be elected before it. So write `%s` into order.json%s, and put broker %[1]d first with ",
+		s.lastLeader, file, s.choose("", " with a like entry for each of the others")) +
+		"`kafka-reassign-partitions --bootstrap-server BROKER:9092 --execute --reassignment-json-file order.json`. Only then " + s.election("unclean")
 }
 
 // Text joins steps into the text of a report, in which several are numbered. It is empty if there are none.

@@ -45,3 +45,13 @@ func (m *Image) oldestRelease() int16 {
 	}
 	return max(m.version, slices.Min(supported))
 }
+
+// blameSecondBroker returns the end of a message about a partition whose leader has its replica in a directory that it never registered.
+// The controller takes such an assignment even from a process whose registration it has refused. Otherwise the result is empty.
+func (m *Image) blameSecondBroker(p *partition) string {
+	b := m.brokers[p.leader]
+	if !m.isInOfflineDirectory(p, p.leader) || b.hasFailedDirectory {
+		return ""
+	}
+	return fmt.Sprintf("; its replica is in a log directory that broker %d has not registered, as when a second broker runs with node.id %[1]d", p.leader)
+}

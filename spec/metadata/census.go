@@ -100,14 +100,17 @@ func (m *Image) tally() *census.Tally {
 func (m *Image) describe(p *partition, to *census.Partitions) {
 	to.Leader, to.Replicas, to.Isr, to.Adding = p.leader, p.replicas.List, p.isr.List, p.adding.List
 	to.Elr, to.LastKnownElr = p.elr.List, p.lastKnownElr.List
-	to.Failed = lists.Filter(p.replicas.List, func(id int32) bool {
-		b := m.brokers[id]
-		return b != nil && len(b.directories) > 0 && !b.hasDirectory(p, id)
-	})
+	to.Failed = lists.Filter(p.replicas.List, func(id int32) bool { return m.isInOfflineDirectory(p, id) })
 	if to.History = nil; p.leader == None {
 		h := p.history()
 		to.History = &census.History{Since: h.since.described(), LastLeader: h.lastLeader, Shrunk: h.shrunk.described(), Cleared: h.cleared}
 	}
+}
+
+// isInOfflineDirectory reports whether a broker has a replica of p, in a directory that is not among those which it has online.
+func (m *Image) isInOfflineDirectory(p *partition, id int32) bool {
+	b := m.brokers[id]
+	return b != nil && len(b.directories) > 0 && slices.Contains(p.replicas.List, id) && !b.hasDirectory(p, id)
 }
 
 // protectHolders names the brokers that may have the only copy of what an unclean election has dropped.

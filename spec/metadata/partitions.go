@@ -208,7 +208,7 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 		leads = spec.Is(slices.Contains(p.isr.List, p.leader))
 	}
 	if v := m.verdict(ruleLeaderInSync, leads); v != nil {
-		explain(v, fmt.Sprintf("leader %d; the ISR is %v", p.leader, p.isr.List), "a leader in the ISR, or none (-1)")
+		explain(v, fmt.Sprintf("leader %d; the ISR is %v", p.leader, p.isr.List)+m.blameSecondBroker(p), "a leader in the ISR, or none (-1)")
 	}
 	if len(p.elr.List) == 0 {
 		return // not used, or not known

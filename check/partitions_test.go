@@ -1,0 +1,61 @@
+package check
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// These are recordings of real Kafka 3.9.1 and 4.4.0.
+
+func jsonOf(t *testing.T, r *report.Report) gjson.Result {
+	var out bytes.Buffer
+	require.NoError(t, report.JSON(&out, []*report.Report{r}))
+	return gjson.GetBytes(out.Bytes(), "traces.0")
+}
+
+// TestAStaleReplicaWaits: starting broker 3 before broker 2 has lost 30 acknowledged records of this cluster.
+func TestAStaleReplicaWaits(t *testing.T) {
+	require.Regexp(t, `^1\. Bring broker 2 back.* 2\. .*only then bring broker 3 back.* Broker 3 must not start first: .*events-0.* unclean.leader.election.enable is true for topic events$`,
+		reportOnRecords(t, "stale-replica").Health.Next().Text)
+}
+
+// TestUnderReplicatedPartitionsDegradeTheCluster: it refused every write, for a minimum that is only in server.properties.
+func TestUnderReplicatedPartitionsDegradeTheCluster(t *testing.T) {
+	r := reportOnRecords(t, "static-minimum")
+	require.Equal(t, health.Degraded, r.Health.Word())
+	require.JSONEq(t, `[3, 0, 3, 0, 3, 2]`, jsonOf(t, r).Get("partitions.[total,offline,underReplicated,underMinIsr,brokers,fencedBrokers]").Raw)
+}
+
+func TestACleanElectionComesFirst(t *testing.T) {
+	next := notesAbout(reportOnRecords(t, "in-sync-without-leader"), "next")
+	require.Contains(t, next, "--election-type preferred --topic scratch --partition 1")
+	require.NotContains(t, next, "unclean")
+}
+
+func TestASecondBrokerTakesPartitionsOffline(t *testing.T) {
+	r := reportOnRecords(t, "second-broker")
+	require.Equal(t, "D09", r.Findings[0].Rule.ID)
+	require.Contains(t, r.Findings[0].Message, "a second broker runs with node.id 2")
+}
+
+func TestARefusedBrokerSaysWhy(t *testing.T) {
+	require.Regexp(t, "(?s)another broker with the same node.id.* stop the newer one", jsonOf(t, reportOnRecords(t, "second-broker.log.gz")).Get("story").Raw)
+}
+
+func TestAVoterWithANewDiskHasNoVote(t *testing.T) {
+	require.Regexp(t, "(?s)Server 3 has no vote.* remove-controller .* add-controller", jsonOf(t, reportOnRecords(t, "replaced-disk.tar.xz")).Get("story").Raw)
+}
+
+// TestAResignedLeaderHidesNoElection: it moves to epoch 7 without a campaign. The empty state-change.log of each controller is no trace.
+func TestAResignedLeaderHidesNoElection(t *testing.T) {
+	outages := reportOnRecords(t, "resigned-leader.tar.xz").Story.Outages
+	require.Len(t, outages, 1)
+	require.Equal(t, 42*time.Second, time.Duration(outages[0].To.Time-outages[0].From.Time).Round(time.Second))
+}
