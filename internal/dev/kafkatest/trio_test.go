@@ -60,7 +60,7 @@ func (o *trio) request(r kmsg.Request) (kmsg.Response, error) {
 
 // write sends one record with acks=all, and reports whether it was acknowledged in time.
 func (o *trio) write(topic string, within time.Duration) bool {
-	client, err := o.connect(kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProduceRequestTimeout(within))
+	client, err := o.connect(kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProduceRequestTimeout(3*time.Second))
 	if err != nil {
 		return false
 	}

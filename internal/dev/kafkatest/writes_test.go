@@ -17,7 +17,7 @@ import (
 // healthAndWrites compares the health at a broker and at the controller with real writes under acks=all. The minimum ISR of the topic
 // "strict" is only in server.properties. A process that follows broker 4 must announce each change.
 func healthAndWrites(t *testing.T, r Release, c *checker) {
-	playTrio(t, r, c, map[string]string{"min.insync.replicas": "2"}, func(o *trio) error {
+	playTrio(t, r, c, map[string]string{"min.insync.replicas": "2", "replica.lag.time.max.ms": "10000"}, func(o *trio) error {
 		four, second := o.brokers[4], o.Three.file("second")
 		output, err := os.Create(o.file("followed.txt"))
 		if err != nil {
@@ -80,9 +80,9 @@ func (o *trio) reassigns(topic string, replicas []int32) func() error {
 	}
 }
 
-// writeTime is how long a write may take. After a directory has failed, the leader holds writes back for replica.lag.time.max.ms: the
-// follower has left the ISR, but it is unfenced and had caught up.
-const writeTime = 40 * time.Second
+// writeTime is how long a write may take, with its retries. After a follower's directory has failed, the leader still waits for that
+// follower, although it has left the ISR. It acknowledges nothing until a write comes after replica.lag.time.max.ms.
+const writeTime = 20 * time.Second
 
 // stands returns a step that waits for some counts. Then both addresses must give the health, and that many topics must refuse a write.
 func (o *trio) stands(broker *Node, health string, want counts, refusing int) func() error {
