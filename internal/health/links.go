@@ -91,7 +91,7 @@ func (a *Assessment) brokenLinks() (all []remark) {
 
 // Assumes returns what the number of spare voters takes for granted, as a clause. It is empty if that is nothing.
 func (a *Assessment) Assumes() string {
-	if a.Spare > 0 && !a.SeesLinks {
+	if a.Spare > 0 && a.Word != Down && !a.SeesLinks {
 		return linksAssumed
 	}
 	return ""

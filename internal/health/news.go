@@ -108,6 +108,7 @@ func (h *Health) patience() time.Duration {
 		return 0
 	case a.Source == Answers:
 		return askedElection
+	case a.Census.IsDown(): // no election of the quorum ends that
 	case a.Word == Down && !isCertain, h.mayBeDown():
 		return a.System.Election()
 	case a.Word == Unknown:

@@ -82,3 +82,10 @@ func TestOnlyAnAlarmInRepairYieldsToSilence(t *testing.T) {
 	assert.Equal(t, Down, full(true).After(time.Second).Word())
 	assert.Contains(t, full(true).After(time.Minute).Line(), "unknown. a leads. The answer depends on whether the alarm NOSPACE was disarmed")
 }
+
+func TestPartitionsThatAreAllOfflineAreNewsAtOnce(t *testing.T) {
+	one := census.Some{Count: 1, Names: []census.Name{{Topic: "orders"}}}
+	below := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 1, BelowMinimum: one} })
+	offline := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 1, Offline: one} })
+	assert.Equal(t, []int{1, 3}, reported(Status, 2*time.Second, below, below, offline, offline))
+}
