@@ -45,6 +45,9 @@ func (d *decoder) timeout(c spec.State) {
 	if s.role == spec.Leader && s.skipped != "" { // a whole run would have a line for its stepping down, and this may be it
 		d.guess(isNoStep(s.skipped))
 	}
+	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
+		d.guess(s.stoodGuesses...)
+	}
 	setRole(&c, spec.Candidate)
 	d.step(spec.Timeout, c)
 }

@@ -65,7 +65,8 @@ func (c *cluster) hasSent(t spec.MessageType) bool { return c.sends&(1<<t) != 0 
 func (d *decoder) termIsSure() bool {
 	l := d.l
 	bareIsOfMessage := l.has(names.OwnTerm) || !l.has(names.Server) && !d.member || d.holds(conventions.EveryMessage)
-	hasTermOfAnswer := l.has(names.ReplyTerm) && (l.event.Response || l.stated[names.ReplyTerm])
+	isStatedAnswer := l.stated[names.ReplyTerm] && !l.has(names.Term) // a second term may be that of a stale request
+	hasTermOfAnswer := l.has(names.ReplyTerm) && (l.event.Response || isStatedAnswer)
 	return l.has(names.MessageTerm) || hasTermOfAnswer || l.has(names.Term) && bareIsOfMessage
 }
 

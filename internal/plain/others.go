@@ -111,6 +111,8 @@ func (d *decoder) observeRole(term uint64) spec.State {
 		return spec.State{}
 	case role == spec.Candidate && staysInTerm != (s.role == spec.Candidate): // only one of the two has changed so far
 		forget(&c, spec.HasRole)
+	case staysInTerm && term < s.stood: // it has gone back from what may have been a pre-vote
+		d.guess(s.stoodGuesses...)
 	case role != spec.Leader:
 	case s.role == spec.Follower && s.led == term: // a task of its leadership ends late
 		forget(&c, spec.HasRole)

@@ -223,6 +223,9 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	if entersTerm || changesRole || has(c, spec.HasRole) && a.Guesses == nil {
 		s.guesses = a.Guesses
 	}
+	if showsTermOfCampaign := entersTerm && s.stoodBlindly && s.role == spec.Candidate && c.CurrentTerm == s.term+1; showsTermOfCampaign {
+		s.stood = c.CurrentTerm
+	}
 	if entersTerm {
 		s.role, s.vote = spec.UnknownRole, spec.Nil
 	}

@@ -57,7 +57,7 @@ func (s *survey) answers() []byte {
 	for _, pattern := range healthyRuns {
 		for _, healthy := range s.glob(pattern) {
 			draft, ok := s.draftFor(healthy)
-			if !ok {
+			if _, status := s.testMapping([]byte(draft)); !ok || status != 0 { // it has never worked
 				continue
 			}
 			archive.Files = append(archive.Files, txtar.File{Name: nameOf(healthy), Data: []byte(draft)})
