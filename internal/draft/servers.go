@@ -83,8 +83,9 @@ func (d *Draft) shortenNames(writers []*slot) {
 	for _, s := range writers {
 		all = append(all, s.values...)
 	}
+	isName := func(value string) bool { return slices.Contains(all, value) || nameOfServer().MatchString(value) }
 	namesPeer := func(_ *kind, s *slot) bool {
-		return s.hole != "server" && slices.ContainsFunc(s.values, func(value string) bool { return slices.Contains(all, value) })
+		return s.hole != "server" && slices.ContainsFunc(s.values, isName)
 	}
 	mayNamePeer := func(k *kind) bool { return wordForPeer().MatchString(k.words()) }
 	if len(all) == 0 || d.anySlot(namesPeer) || !slices.ContainsFunc(d.kinds, mayNamePeer) {

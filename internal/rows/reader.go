@@ -68,6 +68,7 @@ func (r *Reader) Read(t Trace, rec *ingest.Record, a *spec.Action) (out adapters
 	r.found = r.found[:0]
 	row := t.match(&r.line, &r.found)
 	isHeading := (row == nil || row.name != ignore) && r.runner.see(&r.line)
+	r.line.origin = cmp.Or(r.line.origin, r.runner.file)
 	if r.runner.wasOneTest {
 		r.takeForOneTest(t)
 	}

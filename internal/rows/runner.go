@@ -16,6 +16,8 @@ type runner struct {
 	test    string // the name of the current test, or of one copy of its output
 	turned  bool   // a heading has come since the last step
 
+	file string // whose lines these are, by a heading of tail or head; usually empty
+
 	runOf map[string]int // the number of the run of each test that has a step
 
 	// isUndivided: the lines may be from several tests, one after the other, with no heading between them.
@@ -57,6 +59,8 @@ var headings = []heading{
 
 	{"Running ", lazy.MustCompile(`^(?:\[INFO\] )?Running ([\w.$]*(?:Test|IT|Spec|Suite)[\w.$]*)$`), (*runner).beginClass},
 	{"Tests run: ", lazy.MustCompile(`^(?:\[\w+\] )?Tests run: (\d+), .* Time elapsed`), (*runner).endClass},
+
+	{"==> ", lazy.MustCompile(`^==> (.+) <==$`), func(r *runner, file string) { r.file = file }},
 }
 
 // see takes the next line, and reports whether it has a heading.
