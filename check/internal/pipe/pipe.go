@@ -23,6 +23,7 @@ type Pipe struct {
 	Streamed bool // it holds a single log, which is read as a file is, in one pass
 
 	copy     *os.File
+	isLive   bool   // the pipe is read as it arrives, and the copy has lost its name
 	uncopied error  // why the copy does not hold all that was read; nil if it does
 	size     int64  // bytes read so far
 	kept     int64  // bytes in the copy
@@ -214,6 +215,7 @@ func (p *Pipe) Read(to []byte) (int, error) {
 func (p *Pipe) next() (err error) {
 	ticker := time.NewTicker(Tick)
 	defer ticker.Stop()
+	p.unlink()
 	for {
 		if p.Idle != nil && time.Since(p.idled) >= Tick/2 {
 			p.idled = time.Now()
@@ -284,9 +286,6 @@ func (p *Pipe) Stream() { p.stopCopying(errors.New("it is checked as it arrives"
 
 // CopyTo names the file for the copy, or says why there is none. Call it before [Pipe.Settle].
 func (p *Pipe) CopyTo(file *os.File, err error) { p.copy, p.uncopied = file, err }
-
-// Path returns that of the copy.
-func (p *Pipe) Path() string { return p.copy.Name() }
 
 // CopiedUntilInterrupt reports whether an interrupt has ended the pipe, and the copy holds all that it had brought.
 func (p *Pipe) CopiedUntilInterrupt() bool { return p.interrupted() && p.uncopied == nil }
