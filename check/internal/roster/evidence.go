@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
@@ -57,9 +56,6 @@ func (in *input) guessesOf(c *Cluster) (list assume.List) {
 	}
 	sets := linkedByRaft(stretches, twins).sets(stretches)
 	slices.SortStableFunc(sets, func(a, b []*Server) int { return weight(b) - weight(a) })
-	if list == nil && in.isOneLogInParts(sets) {
-		return nil
-	}
 	for _, set := range sets[1:min(len(sets), fewServers)] {
 		list = append(list, in.oneCluster(sets[0], set, stretches))
 	}
@@ -69,34 +65,6 @@ func (in *input) guessesOf(c *Cluster) (list assume.List) {
 		list = append(list, rest)
 	}
 	return list
-}
-
-// twoClusters is the usual least number of servers in two clusters.
-const twoClusters = 6
-
-// isOneLogInParts reports whether some servers have written what would count as one cluster if it were in one file: a program's own
-// log, in files such as n1.log and n2.log, from one time. They must be too few for two clusters, and no other log may lie among them.
-// sets are those that Raft's own evidence links, the heaviest first.
-func (in *input) isOneLogInParts(sets [][]*Server) bool {
-	servers := slices.Concat(sets...)
-	first, others := servers[0], servers[1:]
-	showsSecondCluster := len(sets) > 1 && len(sets[1]) > 1
-	if showsSecondCluster || len(servers) >= twoClusters || !first.writesOwnLog() {
-		return false
-	}
-	isStranger := func(l *Log) bool {
-		return in.clusterOf[l] != in.clusterOf[first.Logs[0]] && logname.ArePeers(l.Path, first.path())
-	}
-	standsApart := func(s *Server) bool {
-		ranAtOtherTime := first.sum.first.Time != 0 && !s.sharesTime(first)
-		return ranAtOtherTime || !s.writesOwnLog() || !s.liesBeside(first)
-	}
-	return !slices.ContainsFunc(others, standsApart) && !slices.ContainsFunc(in.logs, isStranger)
-}
-
-// writesOwnLog reports whether the lines of a server are those of the user's own program, and name that server.
-func (s *Server) writesOwnLog() bool {
-	return s.Adapter() != nil && s.Adapter().OwnLog && s.sum.namesItself()
 }
 
 // weight ranks the sets of a cluster. The others are taken to belong to the heaviest.

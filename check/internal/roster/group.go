@@ -47,6 +47,7 @@ func Group(logs []*Log) Roster {
 			c.Left = append(c.Left, s.omissions(logs)...)
 		}
 		c.Left = append(c.Left, c.blanks(r.Unread)...)
+		c.Assumed = append(c.Assumed, c.otherNames()...)
 		c.Assumed = append(c.Assumed, c.identify(c.emptyBeside(r.Unread))...)
 	}
 	for _, c := range r.Clusters { // such a file is evidence about its cluster, and no trace of its own
@@ -94,7 +95,9 @@ func sortOut(logs []*Log) (r Roster) {
 	}
 	slices.SortFunc(servers, inPlace)
 
-	assumeNames(servers)
+	for _, stated := range lists.GroupBy(servers, func(s *Server) string { return s.stated }) {
+		assumeNames(stated)
+	}
 	r.Clusters, r.Apart = clustersOf(servers)
 	return r
 }

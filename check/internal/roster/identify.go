@@ -2,6 +2,7 @@ package roster
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -59,6 +60,39 @@ func (c *Cluster) identify(empty []*Log) (guesses assume.List) {
 func (c *Cluster) isIdentified(s *Server) bool {
 	callsIt := func(other *Server) bool { return other.sum.peers[s.Name] }
 	return !decode.TraitsOf(s.Adapter()).Ordinary || s.sum.namesItself() || slices.ContainsFunc(c.Servers, callsIt)
+}
+
+// otherNames returns the guesses that a log of the user's own program, whose server is named only by its file, is not that of a
+// member which the other logs name and which has no log.
+func (c *Cluster) otherNames() (guesses assume.List) {
+	for _, s := range c.Servers {
+		isCalled := func(other *Server) bool { return other.sum.peers[s.Name] }
+		if s.sum.steps == 0 || !s.Adapter().OwnLog || s.given != "" || s.sum.namesItself() || slices.ContainsFunc(c.Servers, isCalled) {
+			continue
+		}
+		if member := c.memberWithoutLog(s); member != "" {
+			logs := labels(s.Logs)
+			guesses = append(guesses, assume.Assumption{
+				Kind: assume.OwnNames, A: assume.In(logs...), B: assume.Outside(logs...),
+				Text:   s.label() + " is not the log of server " + member,
+				Unless: s.label() + " is the log of server " + member + "; --node NAME=FILE says whose log a file is",
+			})
+		}
+	}
+	return guesses
+}
+
+// memberWithoutLog returns a name that other servers than s use for a peer, and that no log has. It is empty if there is none.
+func (c *Cluster) memberWithoutLog(s *Server) string {
+	for _, other := range c.Servers {
+		for _, name := range slices.Sorted(maps.Keys(other.sum.peers)) {
+			hasIt := func(writer *Server) bool { return slices.Contains(writer.called(), name) }
+			if !s.sum.peers[name] && !slices.ContainsFunc(c.Servers, hasIt) {
+				return name
+			}
+		}
+	}
+	return ""
 }
 
 // nameOfEmpty returns the part of a path that tells it from those of the other logs: "n3" for n3/etcd.log beside n1/etcd.log.

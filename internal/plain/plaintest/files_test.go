@@ -119,15 +119,15 @@ func TestMajorityInSeveralFiles(t *testing.T) {
 	assert.Contains(t, several.Doubt.Why, "voted for another candidate")
 }
 
-// TestLeadersThatNameNobody has files of which each shows a leader of term 1. They are one cluster, unless something suggests two.
+// TestLeadersThatNameNobody has files of which each shows a leader of term 1. That they are one cluster is a guess, which accuses nobody.
 func TestLeadersThatNameNobody(t *testing.T) {
 	for _, c := range []struct {
 		files string // with %s for the server
 		hours []int  // at which each server writes
 		want  replay.Verdict
 	}{
-		{"%s.log", []int{10, 10, 10}, replay.Violation},
-		{"%s/raft.log", []int{10, 10, 10}, replay.Violation},
+		{"%s.log", []int{10, 10, 10}, replay.Inconclusive},
+		{"%s/raft.log", []int{10, 10, 10}, replay.Inconclusive},
 		{"%s.log", []int{10, 11}, replay.Inconclusive},
 		{"%s.log", []int{10, 10, 10, 10, 10, 10}, replay.Inconclusive},
 	} {
