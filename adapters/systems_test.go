@@ -222,7 +222,7 @@ func TestNoTrouble(t *testing.T) {
 		`http: panic serving 10.0.0.9:5100: runtime error`,
 		`[INFO] raft: initial configuration: index=0 servers="[{Suffrage:Voter ID:a Address:a:1}]"`,
 		`[ERROR] agent: request failed: error="context deadline exceeded"`,
-		`I | rafthttp: established a TCP streaming connection with peer a1 (stream Message reader)`,
+		`I | rafthttp: established a TCP streaming connection with peer a1 (stream Message writer)`,
 		`gossip - InetAddress 10.0.0.2 is now UP, status = NORMAL`,
 		`[INFO] serf: EventMemberJoin: n2 10.0.0.2`,
 		`INFO [BrokerToControllerChannelManager id=1] Node -1 disconnected.`,

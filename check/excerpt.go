@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // This file says what it can about a log that no rule could judge. People paste a few lines and ask why, and the answer is
@@ -50,6 +51,9 @@ func (j *Job) explainUnknown(ctx context.Context, o Options, result Result, head
 	if r.Story.Next == "" && len(r.Story.Incidents) == 0 {
 		r.Story = nil
 		return result
+	}
+	if slices.ContainsFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind == story.Misconfigured }) {
+		return result // the cause is known, and no mapping would add to it
 	}
 	help := "to check it against the rules, begin a mapping: tracecheck mapping new " + advice.Log(r.Trace)
 	if a := head.Closest(); a != nil {

@@ -18,6 +18,9 @@ groups:
       - alert: ClusterDegraded         # it has to do without a voter, for longer than a restart takes
         expr: last_over_time(tracecheck_health{health="degraded"}[5m]) > 0
         for: 15m
+      - alert: ClusterHealthUnknown    # the lines have not shown for a long time whether it works; query the cluster
+        expr: last_over_time(tracecheck_health{health="unknown"}[5m]) > 0
+        for: 30m
       - alert: OnlyCopyAtRisk          # Kafka: copy the data directory of the broker that tracecheck names, before it starts
         expr: last_over_time(tracecheck_partitions_at_risk[5m]) > 0
         labels: {severity: page}

@@ -1,7 +1,8 @@
 // Package samples holds traces that real implementations wrote, with what
 // tracecheck says about each in want.txt beside it: samples/<adapter>/<case>/.
 // Those of rpc are recordings of a Raft in Python and of a solution of MIT 6.5840.
-// A case with a truth.txt is a recording of the lab. The other cases of the mappings, those of etcd-server except
+// A case with a truth.txt is a recording of the lab. Those named recorded-* are from real clusters of three servers that the lab
+// does not run; TestRecordedHealth in story says what was done to each. The other cases of the mappings, those of etcd-server except
 // kills-and-restarts, and hashicorp/older-log are synthetic, in the wording of the implementation. For a system that the
 // lab runs, they show only what the lab cannot cause, such as a double vote. Where the trace
 // alone does not say which server wrote what, arguments has those of the check.

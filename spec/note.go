@@ -67,9 +67,13 @@ const (
 
 	Overcomes // the [Trouble] that the server has reported with the same Text is over
 
-	CountsVoters // the configuration that the server uses from now on has Of voters
+	CountsVoters // the configuration that the server uses from now on has Of voters; 0 if the line does not say how many
 
 	Exits // a supervisor says that the process has ended; Text says how, and Symptom that this was in order
+
+	// TakesNewID: the log calls another id its own than before, which was Other. With the cause OtherCluster, it also names another
+	// cluster, whose id is Text.
+	TakesNewID
 )
 
 // Repair names a fault of a server's own data that only a change can mend. It is the key to the table of such advice,

@@ -2,10 +2,12 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
@@ -16,6 +18,7 @@ func groupsOf(found *find.State) (all []health.Group) {
 	g := health.Group{
 		Source: health.Logs, System: found.System, Words: health.Words{Term: found.Word},
 		Members: slices.Clone(found.Members), List: found.List, Voters: found.Voters, Expected: found.Expected, SeesLinks: found.SeesLinks,
+		MayMissFailure: found.MayMissFailure,
 	}
 	for k, m := range g.Members {
 		g.Members[k].Name, g.Members[k].Why = phrase.Subject(m.Name), reasonFor(m, found)
@@ -26,7 +29,7 @@ func groupsOf(found *find.State) (all []health.Group) {
 	for _, guess := range found.RestsOn {
 		g.Guesses = append(g.Guesses, cmp.Or(guess.Text, guessWords[guess.Kind]))
 	}
-	if found.Full != nil {
+	if found.Full.Known() {
 		g.Alarms = []health.Alarm{{Text: "the database of " + phrase.Subject(found.FullAt) + " has reached its quota, and may still be full", Line: found.Full.Ref}}
 		g.Alarms[0].IsInRepair = found.IsInRepair
 	}
@@ -38,6 +41,9 @@ func groupsOf(found *find.State) (all []health.Group) {
 	}
 	if found.EndedLogs != nil {
 		g.Gaps = append(g.Gaps, "the "+endedLogs(found.EndedLogs))
+	}
+	if question := whoIsWho(found); question != "" {
+		g.Gaps = append(g.Gaps, "the "+question)
 	}
 	if found.Skewed {
 		g.Gaps = append(g.Gaps, "the clocks of the logs may disagree, so their times are not compared")
@@ -87,6 +93,18 @@ func withLeader(g health.Group, end GroupState, found *find.State) health.Group 
 
 func claimOf(leader string, term uint64, at Place) health.Claim {
 	return health.Claim{Leader: phrase.Subject(leader), By: phrase.Subject(leader), Term: term, Line: at.Ref}
+}
+
+// whoIsWho asks for the names of logs that may belong to members without one, in a clause that lacks its first
+// article. It is empty if there are none.
+func whoIsWho(found *find.State) string {
+	if found.Nameless == nil {
+		return ""
+	}
+	n := len(found.Nameless)
+	return fmt.Sprintf("%s of %s %s may be %s of %s; --node NAME=FILE says whose log a file is",
+		prose.Choose(n, "log", "logs"), phrase.Listed(found.Nameless), prose.Choose(n, "does not name its server, and", "do not name their servers, and"),
+		prose.Choose(n, "that", "those"), phrase.Listed(found.WithoutLog))
 }
 
 // endedLogs says that some logs are out of date, in a clause that lacks its first article.

@@ -125,6 +125,7 @@ var guessWords = map[assume.Kind]string{
 	assume.NothingLost:  "no line that could not be read explains it",
 	assume.OneWriter:    "one server has written all of the file",
 	assume.NoClone:      "no other server runs under its id",
+	assume.OneGroup:     "its program runs only one Raft group",
 }
 
 // noSuccessor ends the text of an incident after which nobody leads.

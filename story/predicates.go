@@ -19,12 +19,17 @@ var gists = map[IncidentKind]string{
 	Restored: "restored a snapshot", RolledBack: "rolled back writes", Merged: "was added to another cluster",
 	Suspected: "may have lost data", Suspended: "ran without its Raft",
 	LinkCut: "lost one link", OneWay: "had a link that worked one way", AllLinksCut: "lost each other",
+	NewID: "came back under a new id",
 }
 
 // gist says in a few words what happened.
 func gist(kind IncidentKind, detail find.Detail) string {
 	if kind != Suspected {
-		switch detail.(type) {
+		switch d := detail.(type) {
+		case find.OtherID:
+			if d.Cluster != "" {
+				return "came back in another cluster"
+			}
 		case find.ShorterLog:
 			return "came back with an old copy of its log, or without the end of it"
 		case find.Replacement:
@@ -80,6 +85,17 @@ func endedBy(event string, i *find.Incident) string {
 	return event + phrase.ClockAt("at", i.To, i.From)
 }
 
+func otherID(d find.OtherID) string {
+	text := gist(NewID, d)
+	if d.Cluster != "" {
+		text += ", " + d.Cluster
+	}
+	if d.Former != "" {
+		text += ". Its id had been " + d.Former
+	}
+	return text
+}
+
 // ofData tells what happened to a server's data. It is empty for any other detail.
 func ofData(i *find.Incident) string {
 	switch d := i.Detail.(type) {
@@ -88,6 +104,8 @@ func ofData(i *find.Incident) string {
 			return gists[Wiped]
 		}
 		return gists[Wiped] + ": it has forgotten its log and any votes"
+	case find.OtherID:
+		return otherID(d)
 	case find.OnlyServerLost:
 		return gists[Wiped] + ". It was the only server, so a new cluster began, and all that the old one held is gone"
 	case find.Replacement:

@@ -6,6 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 )
 
 // Witness says how the writer of the only log stands at its end. It is empty if the log does not show that, or if there are several.
@@ -13,7 +14,7 @@ func (s *Story) Witness() string {
 	if s.found.Witness == nil {
 		return ""
 	}
-	if s.found.Witness.Stance != find.Leading && s.found.Witness.Stance != find.Following {
+	if s.found.Witness.Stance != present.Leading && s.found.Witness.Stance != present.Following {
 		return phrase.Capital(s.stands(*s.found.Witness)) + "."
 	}
 	return "At the end of its log, " + s.stands(*s.found.Witness) + "."
@@ -24,7 +25,7 @@ func (s *Story) WorstAtEnd() string {
 	if s.State != nil {
 		return s.State.Worst
 	}
-	if w := s.found.Witness; w != nil && w.Stance == find.Seeking {
+	if w := s.found.Witness; w != nil && w.Stance == present.Seeking {
 		return phrase.Subject(w.Server) + " has no leader at the end"
 	}
 	return ""
@@ -59,13 +60,13 @@ func (s *Story) allStand(all []Standing) string {
 func (s *Story) stands(x Standing) string {
 	name, since := s.nameAtEnd(x.Server), phrase.ClockAt("since", x.Since, Place{})
 	switch {
-	case x.Stance == find.Leading:
+	case x.Stance == present.Leading:
 		return name + " leads" + s.inTerm(x.Term)
-	case x.Stance == find.Following:
+	case x.Stance == present.Following:
 		return name + " follows " + s.nameAtEnd(x.Leader) + s.inTerm(x.Term)
-	case x.Stance == find.Ended:
+	case x.Stance == present.Ended:
 		return name + " has been down" + since
-	case x.Stance == find.Idle:
+	case x.Stance == present.Idle:
 		return name + " has run without its Raft" + since
 	case x.Removed:
 		return name + " was removed but still runs, and has had no leader" + since

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 )
 
 // State is how a cluster stands at the end of its logs. It has only what they show.
@@ -56,8 +58,12 @@ func (s *State) Lacks(server string) bool {
 }
 
 // StateSoFar returns how the cluster stands after the lines so far, without any text. It is nil if they do not show that.
-func (w *Watch) StateSoFar() *State {
-	if found := find.StateSoFar(w.recorder()); found != nil {
+func (w *Watch) StateSoFar() *State { return w.StateAfter(0) }
+
+// StateAfter is [Watch.StateSoFar] once the logs have been silent for some time. Complaints that should have been repeated by then
+// no longer count.
+func (w *Watch) StateAfter(silence time.Duration) *State {
+	if found := find.StateAfter(w.recorder(), silence); found != nil {
 		state := untold(found)
 		for _, group := range state.Health.Groups {
 			for k := range group.Alarms { // no summary follows that would give the steps
@@ -72,7 +78,7 @@ func (w *Watch) StateSoFar() *State {
 func untold(found *find.State) *State {
 	s := &State{
 		Leaderless: found.Leaderless, Stopped: found.Stopped, Away: found.Away, Rivals: found.Rivals, Adrift: found.Adrift, Groups: found.Groups,
-		OthersSealed: found.OthersSealed, Full: found.Full != nil, Health: health.Assess(groupsOf(found)...),
+		OthersSealed: found.OthersSealed, Full: found.Full.Known(), Health: health.Assess(groupsOf(found)...),
 	}
 	a := s.Health.Weakest()
 	if a.Leader.Leader != "" {
@@ -96,6 +102,9 @@ func (s *Story) stateOf(found *find.State) *State {
 	if found.EndedLogs != nil {
 		sentences = append(sentences, "The "+endedLogs(found.EndedLogs)+".")
 	}
+	if question := whoIsWho(found); question != "" && end.Health.Word() == health.Unknown {
+		sentences = append(sentences, "The "+question+".")
+	}
 	if found.OnlyLeader {
 		sentences = append(sentences, "All other servers seen were removed.")
 	}
@@ -111,7 +120,7 @@ func (s *Story) lastLeader(end *State) string {
 	switch {
 	case end.Groups != nil:
 		return s.leadersOfGroups(end.Groups)
-	case end.Rivals != nil:
+	case end.Rivals != nil && s.found.State.RestsOn == nil:
 		return "At the end, " + s.allStand(end.Rivals) + ": these servers do not act as one cluster."
 	case end.Leaderless.Known():
 		return s.noLeader(end.Leaderless)
@@ -184,9 +193,9 @@ func leaderlessGroups(groups []GroupState) (names []string) {
 
 // lastingTroubles returns [State.Troubles]. The rest of the summary has the details.
 func (s *Story) lastingTroubles(found *find.State) (all []string) {
-	if m := found.Full; m != nil {
+	if found.Full.Known() {
 		all = append(all, phrase.Sentence("%s rejected writes%s because its database was full, and no line shows that this alarm was cleared.",
-			phrase.Subject(found.FullAt), phrase.ClockAt("at", m.Complaint.Until, Place{})))
+			phrase.Subject(found.FullAt), phrase.ClockAt("at", found.Full, Place{})))
 	}
 	if found.MayBeFull {
 		all = append(all, "The lines show steps to repair the full database; `etcdctl alarm list` shows whether its alarm is still set.")
@@ -206,7 +215,7 @@ func (s *Story) oddity(end *find.State) string {
 	switch {
 	case end.Unseen != "":
 		return "these logs show no leader at the end"
-	case len(end.Adrift) > 0 && end.Adrift[0].Stance == find.Seeking:
+	case len(end.Adrift) > 0 && end.Adrift[0].Stance == present.Seeking:
 		return phrase.Subject(end.Adrift[0].Server) + " runs without a leader at the end"
 	case end.Ongoing != nil:
 		return s.Name(end.Ongoing[0].Server) + " still reports trouble at the end"

@@ -62,6 +62,7 @@ var taskWords = [find.Tasks]string{
 	find.KeepRolledBack: "find out whether clients wrote without waiting for a majority, and keep what the server saved of these writes",
 	find.WhyBootstrap: "find out whether {server} is set to bootstrap a cluster, and which clients used it. " +
 		"Copy the data directories of all servers{survivors}",
+	find.FindFormerID: "look at the list of members: if the former id of {server} is still there, it counts as a voter that never answers",
 
 	// About a process.
 	find.WhoStoppedIt: "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host",

@@ -2,6 +2,7 @@ package story
 
 import (
 	"github.com/tracecheck/tracecheck/story/internal/find"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -88,6 +89,7 @@ const (
 	LinkCut     = find.LinkCut     // it and one other server lost each other, and nobody else
 	OneWay      = find.OneWay      // it reached another server, which did not reach it
 	AllLinksCut = find.AllLinksCut // all servers ran, and none reached another
+	NewID       = find.NewID       // it came back under another id, or in another cluster
 )
 
 // Outage is a stretch in which no leader of a group is seen.
@@ -107,10 +109,10 @@ const (
 type Absence = find.Absence
 
 // Standing is the last that a server says of itself.
-type Standing = find.Standing
+type Standing = present.Standing
 
 // GroupState is how one of several groups stands at the end.
-type GroupState = find.GroupState
+type GroupState = present.GroupState
 
 // Storm is many elections in a row. Nobody wants to read them one by one.
 type Storm = find.Storm

@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -21,7 +22,7 @@ func (s *Story) Worst() (text string, isGrave bool) {
 	switch {
 	case len(crashes) > 0 && unwritten != nil && writer == crashes[0].who():
 		return s.tellCrashes(crashes) + " and " + unwritten.Complaint.Text, true
-	case len(crashes) >= find.CrashLoop:
+	case len(crashes) >= present.CrashLoop:
 		return s.tellCrashes(crashes), true
 	case unwritten != nil:
 		return writer + " " + unwritten.Complaint.Text, true
@@ -64,7 +65,7 @@ func (i *Incident) forAWhile() string {
 }
 
 // worstKindsFirst lacks the accidents, the crashes, and what an operator does on purpose.
-var worstKindsFirst = []IncidentKind{AllLinksCut, Misconfigured, CutOff, OneWay, LinkCut, Suspended, Paused, Unreachable, SlowDisk}
+var worstKindsFirst = []IncidentKind{NewID, AllLinksCut, Misconfigured, CutOff, OneWay, LinkCut, Suspended, Paused, Unreachable, SlowDisk}
 
 // mostCrashes returns the crashes of the server that has had the most.
 func (s *Story) mostCrashes() []*Incident {

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"cmp"
 	"net"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -17,6 +18,12 @@ type writer struct {
 	// changed is the first line in which the log calls another id or name its own, or 0. Such a file may mix the lines of several
 	// servers, so those that name none prove nothing.
 	changed spec.Ref
+
+	cluster string // the last one that the log has named; empty if there was none
+
+	// restarted says that a process has started since the log last named its server. Another name is then that of the same server.
+	restarted bool
+	mixed     spec.Ref // the first line in which the name changes without a start, or 0
 
 	// The last two servers that envelopes have named, and whether one has come back after the other.
 	signer, before string
@@ -38,24 +45,43 @@ func (w *writer) isOnly(server []byte) bool {
 
 // calls notes what the log calls its id or its name in a line.
 func (w *writer) calls(last *string, now string, line spec.Ref) {
-	if *last != "" && *last != now && w.changed == 0 {
-		w.changed = line
+	if *last != "" && *last != now {
+		w.changed = cmp.Or(w.changed, line)
+		if !w.restarted {
+			w.mixed = cmp.Or(w.mixed, line)
+		}
 	}
 	*last = now
 }
 
-// tie tells the trace which names belong to one server.
-func (d *decoder) tie(r *parsedLine) {
+// newID returns the note for a line in which a restarted server has another id, or is in another cluster. It is zero for any other.
+func (w *writer) newID(own spec.Names) (n spec.Note) {
+	if !w.restarted {
+		return n
+	}
+	if w.id != "" && own.ID != "" && own.ID != w.id {
+		n.Kind, n.Other = spec.TakesNewID, w.id
+	}
+	if w.cluster != "" && own.Cluster != "" && own.Cluster != w.cluster {
+		n.Kind, n.Cause, n.Text = spec.TakesNewID, spec.OtherCluster, own.Cluster
+	}
+	return n
+}
+
+// tie tells the trace which names belong to one server. It returns the note of [writer.newID].
+func (d *decoder) tie(r *parsedLine) (change spec.Note) {
 	if peer := d.names(r, r.row.peerNames); peer != (spec.Names{}) {
 		d.groups.Tie(peer)
 	}
 	own := d.names(r, r.row.names)
 	if own == (spec.Names{}) {
-		return
+		return change
 	}
 	w := &d.writer
+	change, w.cluster = w.newID(own), cmp.Or(own.Cluster, w.cluster)
 	if own.ID != "" {
 		w.calls(&w.id, own.ID, r.ref)
+		w.restarted = false
 	} else if own.Name != "" {
 		w.calls(&w.name, own.Name, r.ref)
 	}
@@ -68,6 +94,7 @@ func (d *decoder) tie(r *parsedLine) {
 	if r.unnamed && w.id != "" {
 		r.server = []byte(w.id)
 	}
+	return change
 }
 
 // Node implements [adapters.Hosted].

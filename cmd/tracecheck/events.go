@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -44,9 +45,21 @@ func (r *checkRun) newsPrinter() *newsPrinter {
 // print takes an event of a trace.
 func (p *newsPrinter) print(trace string, e check.Event) {
 	if p.run.prints(e) {
-		p.throttles[topicOf(e)].offer(sentenceOf(e), advice.Numbered(e.Next), time.Now())
+		p.throttles[topicOf(e)].offer(sentenceOf(e)+p.run.traceOf(trace, e), advice.Numbered(e.Next), time.Now())
 	}
 	p.run.writeEvent(trace, e)
+}
+
+// traceOf names the trace of a health, once several traces have had one. The result begins with a space, or is empty.
+func (r *checkRun) traceOf(trace string, e check.Event) string {
+	if e.Kind != check.HealthChanged {
+		return ""
+	}
+	r.firstHealth = cmp.Or(r.firstHealth, trace)
+	if r.hasSeveralHealths = r.hasSeveralHealths || trace != r.firstHealth; !r.hasSeveralHealths {
+		return ""
+	}
+	return " [" + trace + "]"
 }
 
 // flush prints the lines whose turn has come.
@@ -185,6 +198,9 @@ func (r *checkRun) tell(sentence string, steps []string) {
 func (r *checkRun) writeEvent(trace string, e check.Event) {
 	for _, o := range r.outs {
 		if r.events && o.format == "ndjson" {
+			if e.Time.IsZero() { // no line dates it
+				e.Time = time.Now().UTC()
+			}
 			line := json.NewEncoder(o.w)
 			line.SetEscapeHTML(false)
 			_ = line.Encode(eventLine{"event", trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text, e.Next, e.Planned})

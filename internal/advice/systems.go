@@ -30,6 +30,12 @@ func (s System) HasPartitions() bool { return s.known().HasPartitions }
 // SkipsTerm reports whether a leader that has lost its majority may move to the next term without a campaign.
 func (s System) SkipsTerm() bool { return s.known().SkipsTerm }
 
+// IsEmbedded reports whether the logs are those of a Raft library, and no line names the program around it.
+func (s System) IsEmbedded() bool {
+	readsIt := func(c *systems.System) bool { return c.Library && slices.Contains(c.Adapters, s.Adapter) }
+	return s.Program == "" && slices.ContainsFunc(systems.All, readsIt)
+}
+
 // known returns the program. It has no parts if it is not known, or may be one of several.
 func (s System) known() *systems.System {
 	if all := s.candidates(); len(all) == 1 && !all[0].Library {

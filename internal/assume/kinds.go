@@ -36,6 +36,7 @@ const (
 	JointGivenUp              // nobody finishes a joint change that a server has given up
 	FreshReads                // the leases or quorums behind reads were valid
 	InstantVoters             // a change of voters without an entry takes effect everywhere at once
+	OneGroup                  // a program that embeds a Raft library runs only one group
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -80,6 +81,7 @@ var kinds = [...]risks{
 	JointGivenUp:  {name: "joint-given-up"},
 	FreshReads:    {name: "fresh-reads"},
 	InstantVoters: {name: "instant-voters"},
+	OneGroup:      {name: "one-group", invents: true},
 }
 
 func (k Kind) String() string { return kinds[k].name }

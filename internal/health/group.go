@@ -32,6 +32,9 @@ type Group struct {
 	Cuts      []Cut
 	SeesLinks bool
 
+	// MayMissFailure says that a follower which has failed since its last contact need not show.
+	MayMissFailure bool
+
 	// Internal says that the group holds no data of clients, as the meta group of NATS.
 	Internal bool
 

@@ -14,6 +14,9 @@ import (
 // linksAssumed is the condition of a count whose evidence does not show the links between followers.
 const linksAssumed = "the followers reach each other"
 
+// followersAssumed is that of a count whose evidence need not even show a follower that has failed.
+const followersAssumed = "the followers still run, and reach each other"
+
 // unblamed are the conditions of a member that has no known fault, apart from its links.
 var unblamed = []Condition{Stores, Unseen}
 
@@ -91,7 +94,11 @@ func (a *Assessment) brokenLinks() (all []remark) {
 
 // Assumes returns what the number of spare voters takes for granted, as a clause. It is empty if that is nothing.
 func (a *Assessment) Assumes() string {
-	if a.Spare > 0 && a.Word != Down && !a.SeesLinks {
+	switch {
+	case a.Spare <= 0, a.Word == Down:
+	case a.MayMissFailure:
+		return followersAssumed
+	case !a.SeesLinks:
 		return linksAssumed
 	}
 	return ""

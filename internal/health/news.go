@@ -18,6 +18,8 @@ type News struct {
 	seenSince  time.Time
 	phase      Word
 	phaseSince time.Time
+
+	heldAt time.Time // when the reported word was last seen
 }
 
 // A situation is the facts of [Health.Line] for which an operator would act differently. The leader is none: elections have their own lines.
@@ -52,15 +54,20 @@ func (n *News) See(h *Health, now time.Time) bool {
 	if s.phase() != n.reported.phase() {
 		since = n.phaseSince
 	}
+	if s.phase() == n.reported.phase() {
+		n.heldAt = now
+	}
 	isFirst := !n.HasReported()
+	// A member in a crash loop is away and unknown in turn, and neither may last.
+	isOutdated := n.reported.word == Works && s.phase() != Down && now.Sub(n.heldAt) >= doubtTime
 	switch {
 	case s == n.reported:
 		return false
 	case isFirst && h != nil && h.Groups[0].Source == Answers: // the user waits for the first answer
-	case isFirst && s.phase() == Unknown, now.Sub(since) < h.patience():
+	case now.Sub(since) < h.patience() && !isOutdated:
 		return false
 	}
-	n.reported = s
+	n.reported, n.heldAt = s, now
 	return true
 }
 
@@ -127,7 +134,7 @@ func (h *Health) mayBeDown() bool {
 func (h *Health) Line() string {
 	const unknown = "The health of the cluster is unknown."
 	if h == nil {
-		return unknown + " The lines no longer show who leads"
+		return unknown + " The lines do not show who leads"
 	}
 	a, opening := h.Weakest(), h.subject()+" is "+string(h.Word())+"."
 	switch {

@@ -41,9 +41,10 @@ func TestAnAlarmIsReportedAtOnce(t *testing.T) {
 	assert.Equal(t, "The cluster is down. a leads. The database is full", Assess(full).Line())
 }
 
-func TestAnUnknownHealthIsNewsOnlyAfterAnotherOrWithoutALeader(t *testing.T) {
+func TestAnUnknownHealthIsNewsOnceItLasts(t *testing.T) {
 	unknown, alone := group(Stores, Unseen, Unseen), group(Adrift, Unseen, Unseen)
-	assert.Empty(t, reported(Logs, time.Minute, unknown, unknown))
+	assert.Equal(t, []int{1}, reported(Logs, time.Minute, unknown, unknown))
+	assert.Empty(t, reported(Logs, time.Second, unknown, unknown))
 	assert.Equal(t, []int{1, 3}, reported(Logs, time.Minute, healthy, healthy, unknown, unknown))
 	assert.Equal(t, []int{1}, reported(Logs, time.Minute, alone, alone))
 	assert.Contains(t, Assess(alone).Line(), "The cluster may be down")
@@ -88,4 +89,9 @@ func TestPartitionsThatAreAllOfflineAreNewsAtOnce(t *testing.T) {
 	below := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 1, BelowMinimum: one} })
 	offline := healthy.with(func(g *Group) { g.Census = &census.Census{Partitions: 1, Offline: one} })
 	assert.Equal(t, []int{1, 3}, reported(Status, 2*time.Second, below, below, offline, offline))
+}
+
+func TestWorksDoesNotStandWhileWorseHealthsTakeTurns(t *testing.T) {
+	away, unknown := group(Stores, Stores, Absent), group(Stores, Stores, Unseen)
+	assert.Equal(t, []int{1, 4}, reported(Logs, 5*time.Second, healthy, healthy, away, unknown, away, unknown))
 }

@@ -221,4 +221,5 @@ func (t *translation) refersToEntry() {
 func (t *translation) reconfigures() {
 	t.group.Adopt(t.group.Conventions.Stating(conventions.FixedVoters, false))
 	t.changes()
+	t.last.Note.Kind = spec.CountsVoters // without a number
 }

@@ -588,6 +588,14 @@ var Etcd = &System{
 			Versions: "2.3 to 3.4",
 			Recorded: `2026-12-26 12:33:31.991451 I | rafthttp: peer 5783384be9eeae8f became active`,
 		},
+		// A stream that breaks while the peer stays active is dialled again without the line above. Only its reader has dialled.
+		{
+			Text:     "established a TCP streaming connection with peer",
+			Pattern:  `with peer (?P<peer>\w+) \(stream [\w ]+ reader\)`,
+			Kind:     spec.Reaches,
+			Versions: "3.2 to 3.4",
+			Recorded: `2026-12-30 18:11:54.607043 I | rafthttp: established a TCP streaming connection with peer 9c6d028370992020 (stream Message reader)`,
+		},
 		{
 			Text:    "rejected connection on peer endpoint",
 			Pattern: `"error": ?"(?P<error>[^"]*(?:tls|x509): (?:[^"\\]|\\.)*)"`,

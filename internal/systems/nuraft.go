@@ -9,6 +9,8 @@ var NuRaft = &System{
 	Adapters: []string{"nuraft"},
 	Words:    []string{"keeper"},
 
+	MissesFollowers: true,
+
 	Life: []Message{
 		{
 			Text:     "log store start 1, end 0",

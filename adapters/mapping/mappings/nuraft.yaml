@@ -1,6 +1,7 @@
 name: nuraft
 title: logs of NuRaft, by itself or in ClickHouse Keeper
 source: NuRaft 3.0
+tested: NuRaft 3.0, with its own logger
 doc: |
   Elections, who leads a term, vote requests, what voters decide and the answers that candidates get.
   It finds two leaders of a term, and two votes of a server in a term that candidates have received.
@@ -19,6 +20,28 @@ lines:
     source: src/raft_server.cxx
     note: process-starts
     text: NuRaft
+  - begin: '^peer \d+: DC ID '
+    pattern: '^peer \d+: DC ID .* my id: (?P<id>\d+), '
+    source: src/raft_server.cxx
+    why: the name of the server
+    names: {id: $id}
+  - begin: '^new configuration: log idx '
+    pattern: '^new configuration: log idx .* my id: (?P<id>\d+), leader: (?P<leader>-?\d+), term: (?P<term>\d+)'
+    source: src/handle_commit.cxx
+    cases:
+      - when: {leader: '-1'}
+        why: the name of the server
+        names: {id: $id}
+      - why: repeats who leads
+        names: {id: $id}
+        note: leads
+        peer: $leader
+        term: $term
+  - pattern: '^declined append: peer (?P<peer>\d+),'
+    source: src/handle_append_entries.cxx
+    why: append requests and answers
+    note: reaches
+    peer: $peer
   - pattern: '^shutting down raft core'
     source: src/raft_server.cxx
     note: shuts-down
@@ -89,7 +112,7 @@ lines:
     source: src/raft_server.cxx
     why: a step down
     note: quorum-lost
-  - pattern: '^=== LEADER \(term (?P<term>\d+)\) ==='
+  - pattern: '^ *=== LEADER \(term (?P<term>\d+)\) ==='
     source: src/handle_vote.cxx
     why: repeats who leads
     note: leads

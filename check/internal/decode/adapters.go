@@ -97,6 +97,7 @@ func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 // other programs.
 type Traits struct {
 	Ordinary     bool // the adapter reads a log that a server writes for people, as opposed to a trace
+	Mapped       bool // a mapping reads it, whoever has written that
 	MergedByTime bool // nothing but their times puts the lines of several servers in order
 	Quoted       bool // the first lines of the log only quote an error of the system, as those of a client do
 
@@ -107,6 +108,7 @@ type Traits struct {
 func TraitsOf(c *Choice) Traits {
 	return Traits{
 		Ordinary:     c.Against == "" && (c.Printed || c.Tables != nil && !c.OwnLog),
+		Mapped:       c.Against == "" && c.Tables != nil,
 		MergedByTime: c.Printed && c.Rules != nil,
 		Quoted:       c.quoted,
 		Finish:       c.finish,

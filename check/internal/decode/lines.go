@@ -87,6 +87,8 @@ func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decode
 	l.objects, _ = inner.(skimmedObjects)
 	if TraitsOf(c).Ordinary {
 		l.duplicates = &duplicates{}
+	}
+	if TraitsOf(c).Ordinary || TraitsOf(c).Mapped {
 		l.warnings = &unexplained.Tally{}
 	}
 	return l

@@ -12,11 +12,18 @@ type clock struct {
 	line   *ingest.Record
 	merged *merge.Merge // the logs that are read together, which know the times of their lines; nil for one log
 	stamps ingest.Stamps
-	year   int // for the times that lack one; 0 if no line has shown it
+	year   int   // for the times that lack one; 0 if no line has shown it
+	latest int64 // of all times that were read
 }
 
 // read returns nanoseconds since 1970, or 0 if the line has no time.
 func (c *clock) read() int64 {
+	now := c.ofLine()
+	c.latest = max(c.latest, now)
+	return now
+}
+
+func (c *clock) ofLine() int64 {
 	switch {
 	case c.merged != nil:
 		return c.merged.Time()

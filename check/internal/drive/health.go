@@ -22,7 +22,7 @@ func (d *Driver) statusHealth() *health.Health {
 // ClusterHealth returns the health of a live trace after the lines so far, or nil if they show nothing of it.
 func (d *Driver) ClusterHealth() *health.Health {
 	if state := d.State(); state != nil {
-		return health.Join(state.Health.After(d.live.now().Sub(d.live.clusterAt)), d.statusHealth())
+		return health.Join(state.Health.After(d.live.silence()), d.statusHealth())
 	}
 	return d.statusHealth()
 }

@@ -31,9 +31,10 @@ type Monitor struct {
 	wipes     map[string]*wipes // by the name of the group, which its successors keep
 	forgotAt  uint64            // how many events the ledger had seen when it last dropped old ones
 
-	cluster      *story.State // as it stood when that was last asked
-	clusterAfter uint64       // how many lines had been read then
-	clusterAt    time.Time    // when that was
+	showsHealth bool // the lines are of a kind that can, so an unknown health is news
+
+	linesSeen   uint64    // how many lines had been read when [Monitor.silence] was last asked
+	linesSeenAt time.Time // since when there are that many
 
 	now      func() time.Time
 	assessed time.Time // when the health was last shown to the publisher
@@ -203,7 +204,7 @@ func (m *Monitor) Idle(s Status) {
 	}
 }
 
-// assessEvery limits how often the health of a busy trace is worked out, which takes an analysis of its whole story.
+// assessEvery limits how often the health of a busy trace is worked out.
 const assessEvery = 400 * time.Millisecond
 
 func (m *Monitor) publishHealth() {
@@ -212,7 +213,19 @@ func (m *Monitor) publishHealth() {
 		return
 	}
 	m.assessed = now
-	m.publisher.Health(m.driver.ClusterHealth(), now)
+	h := m.driver.ClusterHealth()
+	m.showsHealth = m.showsHealth || h != nil || m.driver.story != nil && m.driver.story.Printed
+	if m.showsHealth {
+		m.publisher.Health(h, now, m.logTime())
+	}
+}
+
+// logTime returns the present by the clock of the logs, which may differ from ours. It is zero if no line has shown a time.
+func (m *Monitor) logTime() time.Time {
+	if m.driver.clock.latest == 0 {
+		return time.Time{}
+	}
+	return events.Time(m.driver.clock.latest).Add(m.silence())
 }
 
 // State returns the state of the trace, whose lines pass through l. It shares memory with the monitor.
@@ -275,10 +288,15 @@ func (d *Driver) State() *story.State {
 	if d.live == nil || d.story == nil {
 		return nil
 	}
-	if lines := d.Report.Lines.Read; lines != d.live.clusterAfter {
-		d.live.cluster, d.live.clusterAfter, d.live.clusterAt = d.story.StateSoFar(), lines, d.live.now()
+	return d.story.StateAfter(d.live.silence())
+}
+
+// silence returns for how long no line has come.
+func (m *Monitor) silence() time.Duration {
+	if lines := m.Report.Lines.Read; lines != m.linesSeen || m.linesSeenAt.IsZero() {
+		m.linesSeen, m.linesSeenAt = lines, m.now()
 	}
-	return d.live.cluster
+	return m.now().Sub(m.linesSeenAt)
 }
 
 // Condition returns how the trace stands.

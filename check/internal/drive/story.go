@@ -2,8 +2,10 @@ package drive
 
 import (
 	"path/filepath"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
@@ -14,7 +16,7 @@ import (
 func (d *Driver) beginStory(o Options) {
 	t, w := d.trace, story.New(d.clock.read)
 	w.Endless = o.Live
-	w.Printed = t.adapter.Printed
+	w.Printed = t.adapter.Printed || decode.TraitsOf(t.adapter).Ordinary
 	w.Groups = t.Groups
 	w.Adapter, w.Untested = t.adapter.Name, t.adapter.Tested == ""
 	d.clock.year = t.year
@@ -22,10 +24,11 @@ func (d *Driver) beginStory(o Options) {
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true
+		w.Printed = w.Printed || decode.TraitsOf(t.adapter).Mapped // rows also read the one log of a test, which has no incidents
 		w.Log, w.ClockError, w.ClockSince, w.Skewed = c.Server, c.ClockError, c.ClockSince, c.Skewed
 		w.EndsWithProcess = c.EndsWithProcess
 	} else {
-		w.File = filepath.Base(t.Name)
+		w.File = strings.Trim(filepath.Base(t.Name), "<>") // the copy of <stdin> is named without them
 		w.Backwards = t.backwards
 	}
 	d.story = w

@@ -67,7 +67,7 @@ func (p *Publisher) noteLines(resuming bool) {
 		s.LongestSilence = max(s.LongestSilence, now.Sub(s.LastLine))
 	}
 	if p.silent {
-		p.deliver(Event{Kind: SilenceEnds, Text: p.trace.Report.Trace + ": there are new lines again"})
+		p.deliver(Event{Kind: SilenceEnds, Time: now, Text: p.trace.Report.Trace + ": there are new lines again"})
 	}
 	p.lines, p.silent, s.LastLine = lines, false, now
 }
@@ -80,7 +80,9 @@ func (p *Publisher) Silence(resuming bool) {
 		return
 	}
 	p.silent = true
-	p.deliver(Event{Kind: Silent, Text: fmt.Sprintf("%s: no line for %s; the servers may be idle, or all down", p.trace.Report.Trace, silence.Round(time.Second))})
+	text := fmt.Sprintf("%s: no line for %s, since %s; the servers may be idle, or all down, so the last health may no longer hold",
+		p.trace.Report.Trace, silence.Round(time.Second), p.saved.LastLine.Format(time.TimeOnly))
+	p.deliver(Event{Kind: Silent, Text: text, Time: time.Now()})
 }
 
 // fewLines is how many unrecognised lines say nothing yet about a log.

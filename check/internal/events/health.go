@@ -6,13 +6,14 @@ import (
 	"github.com/tracecheck/tracecheck/internal/health"
 )
 
-// Health takes the health of the trace, which may be nil, and publishes it if it has changed.
-func (p *Publisher) Health(h *health.Health, now time.Time) {
+// Health takes the health of the trace, which may be nil, and publishes it if it has changed. logTime is the present by the clock of
+// the logs; it is zero if their lines have no times.
+func (p *Publisher) Health(h *health.Health, now, logTime time.Time) {
 	if p.isCovered() || !p.healthNews().See(h, now) {
 		return
 	}
-	e := Event{Kind: Health, Text: h.Line(), Next: h.Next().Text}
-	if h != nil && h.Groups[0].Source == health.Answers { // the clock of a log may differ from ours
+	e := Event{Kind: Health, Text: h.Line(), Next: h.Next().Text, Time: logTime}
+	if logTime.IsZero() || h != nil && h.Groups[0].Source == health.Answers {
 		e.Time = now
 	}
 	p.deliver(e)

@@ -130,13 +130,13 @@ func (o *witnessed) explains() bool {
 type simulation struct {
 	*liveCheck
 	witnessed
-	t        *testing.T
+	t        testing.TB
 	nextTick time.Duration
 	byName   map[string]*feed
 	drivers  []*drive.Driver // of the traces that still run
 }
 
-func newSimulation(t *testing.T, o drive.Options) *simulation {
+func newSimulation(t testing.TB, o drive.Options) *simulation {
 	s := &simulation{t: t, nextTick: pipe.Tick, byName: map[string]*feed{}}
 	o.Note = func(text string) { s.notes = append(s.notes, text) }
 	o.Apart = o.Note

@@ -224,6 +224,9 @@ func Uncoloured(line []byte) []byte {
 	if at < 0 {
 		return line
 	}
+	if Like(line, "\r\x1b[K") { // compose wipes the terminal's line before it says that a container has exited
+		line, at = line[1:], 0
+	}
 	plain := make([]byte, 0, len(line))
 	for at >= 0 {
 		plain = append(plain, line[:at]...)

@@ -78,11 +78,12 @@ var may = map[string][]string{
 	"testtrace":   {"check", "report", "spec"},
 	"recorders":   {"testtrace"}, // modules of their own, which the program never imports
 	// The story is recorded, then found, then told. Telling names the types of the record only as the finders hand them on.
-	"story/limit":  {},
-	"story/record": {"story/limit", "spec", "assume"},
-	"story/phrase": {"story/record", "story/limit", "spec"},
-	"story/find":   {"health", "story/record", "story/limit", "spec", "advice", "assume"},
-	"story":        {"health", "story/find", "story/record", "story/phrase", "story/limit", "spec", "assume"},
+	"story/limit":   {},
+	"story/record":  {"story/limit", "spec", "assume"},
+	"story/phrase":  {"story/record", "story/limit", "spec"},
+	"story/present": {"health", "story/record", "story/limit", "spec", "advice", "assume"},
+	"story/find":    {"health", "story/present", "story/record", "story/limit", "spec", "advice", "assume"},
+	"story":         {"health", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {"docs", "manual",
 		"hazards", "cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
@@ -111,7 +112,7 @@ var forAll = []string{"prose", "lists", "pathname", "conventions", "ruletopic", 
 // what may says.
 var standardOnly = []string{
 	"spec", "invariants", "order", "replay", "survivors", "states", "assume", "judge", "conventions", "ruletopic",
-	"story", "story/find", "story/record", "story/phrase", "story/limit", "census",
+	"story", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "census",
 }
 
 // never are packages of the standard library that the reference machine and what

@@ -44,7 +44,7 @@ func (q *analysis) accidents(s *server) {
 			if i.OtherMember = q.otherMemberRemoved(l.start); i.OtherMember != "" {
 				i.assumed = assume.List{{Kind: assume.OwnNames}}
 			}
-			i.assumed = append(i.assumed, q.stillMember(s, l.start)...)
+			i.assumed = slices.Concat(i.assumed, q.stillMember(s, l.start), q.oneGroup(s, all[k-1], l))
 			q.relapse(s, l, i)
 		case empty == nil && l.start != nil && l.find(record.WasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
@@ -54,6 +54,16 @@ func (q *analysis) accidents(s *server) {
 		}
 		own = cmp.Or(own, l.find(record.HeldData), l.find(record.HeardOthers), l.tookPart())
 	}
+}
+
+// oneGroup returns the guess that an empty start of a library's Raft is that of the same group as before. Unless a line names the
+// program, or shows that its process had ended, it may only have started a second group.
+func (q *analysis) oneGroup(s *server, before, l *incarnation) assume.List {
+	hadEnded := before.events.any((*event).ends) || s.missed(timeOf(before.lastLine()), l.start.at()) != nil
+	if q.system.IsEmbedded() && l.start.Kind == record.RaftStarted && !hadEnded {
+		return assume.List{{Kind: assume.OneGroup}}
+	}
+	return nil
 }
 
 // isLaterThan reports whether the time of a line is after that of another, by more than a time with whole seconds explains.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"sync"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -28,7 +30,6 @@ type analysis struct {
 	label        func(record.ServerRef) string                // see [record.Watch.Label]
 	addresses    func(record.ServerRef) []string              // see [record.Watch.Addresses]
 	campaigned   func(g *spec.Group, first, last uint64) bool // see [record.Watch.Campaigned]
-	isObserver   func(node string) bool                       // see [record.Watch.IsObserver]
 	system       advice.System
 	basis        assume.Basis
 	skewed       bool                           // the clocks of the logs disagree
@@ -36,13 +37,12 @@ type analysis struct {
 	clockError   func(log string) (int64, bool) // see [record.Watch.ClockError]
 	clockSince   func(log string) int64         // see [record.Watch.ClockSince]
 
-	endsWithProcess func(log string) bool // see [record.Watch.EndsWithProcess]
+	now func() *present.Cluster // how the servers stand at the end
 
-	onlyNamed  []*server                    // the servers of the only group of which the journal has nothing
-	untested   bool                         // see [record.Watch.Untested]
-	group      *spec.Group                  // nil unless the lines have exactly one
-	complaints []*record.Moment             // see [record.Watch.Complaints]
-	nameOfLog  func(*record.Process) string // see [record.Watch.NameOfLog]
+	onlyNamed []*server                    // the servers of the only group of which the journal has nothing
+	untested  bool                         // see [record.Watch.Untested]
+	group     *spec.Group                  // nil unless the lines have exactly one
+	nameOfLog func(*record.Process) string // see [record.Watch.NameOfLog]
 
 	incidents []*Incident
 	outages   []Outage
@@ -54,8 +54,6 @@ type server struct {
 	name    string
 	log     *record.Process // nil if it has none, or shares one with others
 	retired bool            // the last change of members about it, even if that was only replayed, removes it
-	hasID   bool            // the lines give it an id or an address
-	back    *event          // the line of another log that shows it running after its own log has ended; usually nil
 	own     []*event        // in the order of its log, which settles the order of equal times
 
 	timed         events // own, sorted by time
@@ -151,9 +149,10 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 	q := &analysis{
 		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
-		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince, endsWithProcess: w.EndsWithProcess,
-		isObserver: w.IsObserver, untested: w.Untested, complaints: w.Complaints(), nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
+		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
+		untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
 	}
+	q.now = sync.OnceValue(func() *present.Cluster { return presentOf(w, skewed, 0) })
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil
 	q.gather(w)
 	for _, f := range finders {
@@ -227,7 +226,7 @@ func (q *analysis) gather(w *record.Watch) {
 	q.findLeaderships(terms)
 }
 
-// identify finds the only group, and the servers that the lines know by an id or an address.
+// identify finds the only group, and those of its servers of which the journal has nothing.
 func (q *analysis) identify(w *record.Watch) {
 	if w.Groups == nil {
 		return
@@ -240,11 +239,6 @@ func (q *analysis) identify(w *record.Watch) {
 			if q.named[name] == nil && q.group.Current(id) == id && q.formerIDs[name].until != forever {
 				q.onlyNamed = append(q.onlyNamed, &server{name: name})
 			}
-		}
-	}
-	for _, tie := range w.Groups.Ties() {
-		if s := q.named[w.Groups.Label(cmp.Or(tie.ID, tie.Address))]; s != nil {
-			s.hasID = true
 		}
 	}
 }
@@ -310,4 +304,12 @@ func (q *analysis) open(kind IncidentKind, s *server, from record.Place, ground 
 func (i *Incident) close(to record.Place) {
 	i.To = to
 	i.settled = timeOf(to).plus(limit.Settling)
+}
+
+// emptyLogs returns the empty files that are named like the logs.
+func (q *analysis) emptyLogs() (paths []string) {
+	for _, a := range q.basis.List.Of(assume.WroteNothing) {
+		paths = append(paths, a.A.Logs...)
+	}
+	return paths
 }

@@ -62,6 +62,12 @@ type (
 		record.Entries
 	}
 
+	// OtherID is a start under another id, or in another cluster.
+	OtherID struct {
+		Former  string // its id before; empty if it has kept that
+		Cluster string // the id of its new cluster; empty if it has stayed in the old one
+	}
+
 	// OwnCluster is a cluster of one, whose server was added to this one later.
 	OwnCluster struct {
 		AddedBy string

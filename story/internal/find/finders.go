@@ -44,6 +44,11 @@ var finders = []finder{
 		run:  eachServer((*analysis).accidents),
 	},
 	{
+		name: "new ids",
+		doc:  "A server came back under another id, or in another cluster.",
+		run:  eachServer((*analysis).newIDs),
+	},
+	{
 		name: "rollbacks",
 		doc:  "A server says that it undid writes of clients.",
 		run:  eachServer((*analysis).rollbacks),

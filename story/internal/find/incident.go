@@ -33,6 +33,7 @@ const (
 	LinkCut     IncidentKind = "link-cut"      // it and one other server lost each other, and nobody else
 	OneWay      IncidentKind = "one-way"       // it reached another server, which did not reach it
 	AllLinksCut IncidentKind = "all-links-cut" // all servers ran, and none reached another
+	NewID       IncidentKind = "new-id"        // it came back under another id, or in another cluster
 )
 
 // Accident reports whether data may be gone because of such an incident.

@@ -1,8 +1,6 @@
 package find
 
 import (
-	"slices"
-
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -28,7 +26,7 @@ type Leaders struct {
 
 // leaders sums up the leaderships.
 func (q *analysis) leaders() Leaders {
-	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), IsShutDown: q.isShutDown()}
+	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), IsShutDown: q.now().IsShutDown()}
 	showsEnd := q.groups == 1 && !q.excerpt && !q.untested
 	for _, o := range q.leaderships {
 		l.Last, l.LastTerm = o.leader.name, o.from.Note.Term
@@ -47,14 +45,4 @@ func (q *analysis) leaders() Leaders {
 		l.LastOutage = q.outages[n-1].From
 	}
 	return l
-}
-
-// isShutDown reports whether the latest that is known of each of several servers is that it was told to stop.
-func (q *analysis) isShutDown() bool {
-	writers := slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return len(s.own) == 0 })
-	isStopped := func(s *server) bool {
-		i := s.openEnding()
-		return i != nil && i.Kind == Shutdown && s.back == nil && !q.mayBeBackUnseen(s)
-	}
-	return len(writers) > 1 && count(writers, isStopped) == len(writers)
 }

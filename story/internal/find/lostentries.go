@@ -6,6 +6,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -61,7 +62,7 @@ func (q *analysis) committedBeyond(forcing *event) *LostEntries {
 	if !slices.Contains(forcing.onwards(), start) { // a running server was forced, so no line shows where its log ended
 		return nil
 	}
-	if start.Stored.LastIndex == 0 || q.hasSeveralGroups() || !q.prevails(forcing) {
+	if start.Stored.LastIndex == 0 || q.now().HasSeveralGroups() || !q.prevails(forcing) {
 		return nil
 	}
 	var furthest *event
@@ -124,7 +125,7 @@ func (e *event) lastChangeOf(s *server) *event {
 // prevails reports whether the cluster of a forced server is the only one with a leader at the end. While the old one runs, it
 // has lost nothing.
 func (q *analysis) prevails(forcing *event) bool {
-	later, claims := forcing.onwards(), q.claimants()
+	later, claims := forcing.onwards(), q.now().Claimants()
 	mayLeadUnseen := func(s *server) bool { return s.log == nil && q.formerIDs[s.name].server == "" }
 	if len(claims) != 1 || slices.ContainsFunc(q.servers, mayLeadUnseen) {
 		return false
@@ -133,11 +134,11 @@ func (q *analysis) prevails(forcing *event) bool {
 		return false
 	}
 	leader := q.named[claims[0].Server]
-	mayLeadOn := func(old Standing) bool {
+	mayLeadOn := func(old present.Standing) bool {
 		s := q.named[old.Server]
-		return s != leader && s != forcing.by && !old.Removed && timeOf(s.lastLine()) >= forcing.at().minus(limit.ClockSlack)
+		return s != leader && s != forcing.by && !old.Removed && s.log != nil && timeOf(s.log.Last) >= forcing.at().minus(limit.ClockSlack)
 	}
-	if slices.ContainsFunc(q.standings(Leading), mayLeadOn) { // the logs may end before it writes again
+	if slices.ContainsFunc(q.now().Standings(present.Leading), mayLeadOn) { // the logs may end before it writes again
 		return false
 	}
 	change := forcing.lastChangeOf(leader)
@@ -216,7 +217,7 @@ func (e *event) replacesLog() bool {
 // wasTurnedAway reports whether a restore of one server has changed nothing for the others, which lead on. Each of its processes
 // must have found that it lacks entries. One that catches up applies the old cluster's log to the data of the snapshot.
 func (q *analysis) wasTurnedAway(restore *Incident) bool {
-	s, claims := restore.origin.by, q.claimants()
+	s, claims := restore.origin.by, q.now().Claimants()
 	if restore.With != nil || !restore.origin.restoresDisk() || len(claims) != 1 {
 		return false
 	}

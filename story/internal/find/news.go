@@ -1,6 +1,8 @@
 package find
 
 import (
+	"maps"
+
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
@@ -11,22 +13,23 @@ func News(w *record.Watch) (news []*Incident) {
 	if !w.Printed || w.Changes() == before.Changes {
 		return nil
 	}
-	q := analyse(w, false)
-	reported := make(map[record.ReportedIncident]bool)
+	recent, since := w.Recent(int(w.Changes() - before.Changes))
+	q := analyse(recent, false)
+	if before.Incidents == nil {
+		before.Incidents = make(map[record.ReportedIncident]bool)
+	}
 	for _, i := range q.incidents {
 		key := record.ReportedIncident{Kind: string(i.Kind), From: i.From.Ref}
-		if !before.Incidents[key] && q.mayChange(i) {
+		if before.Incidents[key] || q.mayChange(i) || i.From.Ref < max(since, before.Since) {
 			continue
 		}
-		if !before.Incidents[key] && i.From.Ref >= before.Since {
-			news = append(news, i)
-		}
-		reported[key] = true
+		news, before.Incidents[key] = append(news, i), true
 	}
-	before.Changes, before.Incidents = w.Changes(), reported
+	before.Changes = w.Changes()
 	if all := w.Observations(); len(all) > record.MaxObservations/2 { // what is older will soon be forgotten in part, and may then look new
 		before.Since = all[len(all)-record.MaxObservations/2].Ref
 	}
+	maps.DeleteFunc(before.Incidents, func(key record.ReportedIncident, _ bool) bool { return key.From < before.Since })
 	return news
 }
 

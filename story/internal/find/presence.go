@@ -160,3 +160,8 @@ func (q *analysis) majority(t instant, meets func(*server) bool) bool {
 	}
 	return 2*n > max(members, 3)
 }
+
+// unanswered returns the complaints about a server after which nothing has got through to it.
+func (s *server) unanswered() events {
+	return s.lost[sort.Search(len(s.lost), func(k int) bool { return s.answer(s.lost[k].at()) == nil }):]
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -21,7 +22,7 @@ func (q *analysis) dropFinishedRepair(i *Incident) {
 // isOver reports whether later lines show the repair that a complaint calls for. The alarm of a quota is one for all members.
 func (q *analysis) isOver(m *record.Moment) bool {
 	if m.Complaint.Repair == spec.RepairQuota {
-		return q.quota().Full == nil
+		return !q.now().Quota().Full.Known()
 	}
 	log := record.WriterOf(m.Complaint)
 	return log != nil && q.isRepaired(q.named[q.nameOfLog(log)], m.Complaint.Until)
@@ -49,7 +50,7 @@ func (q *analysis) isRepaired(s *server, fault record.Place) bool {
 	since, replicates := max(start, timeOf(fault)), func(e *event) bool { return e.Note.Kind == spec.Replicates }
 	hasCaughtUp := s.reached.after(since).any(replicates) || s.timed.after(since).any(replicates)
 	isBack := start > timeOf(fault).plus(limit.Preamble) && s.answer(start) != nil
-	return (hasCaughtUp || isBack) && !endedSince && q.standingOf(s).Stance != Ended
+	return (hasCaughtUp || isBack) && !endedSince && q.now().StandingOf(s.name).Stance != present.Ended
 }
 
 // IsAlarmOver reports whether the lines after an alarm show its repair. needsNewMember says that a restart is none.

@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -25,8 +26,8 @@ type Analysis struct {
 	Incidents []*Incident // in order of time
 	Outages   []Outage    // the same
 	Leaders   Leaders
-	State     *State    // nil if the lines do not show it
-	Witness   *Standing // of the writer of the only log; nil if it does not show that
+	State     *State            // nil if the lines do not show it
+	Witness   *present.Standing // of the writer of the only log; nil if it does not show that
 	Renamings []record.Renaming
 
 	Addressed  []health.Member // the members at the end whose addresses are known
@@ -99,7 +100,7 @@ func (s *Analysis) explain(q *analysis) {
 	s.First, s.Last = q.extent()
 	s.endings, s.isAlarmOver = q.processEnds(), q.isAlarmOver
 	s.Addressed, s.MissesPeer = q.addressed()
-	s.State, s.Witness = q.state(s.Unclear), q.witness()
+	s.State, s.Witness = q.state(s.Unclear), q.now().Witness()
 	if s.State != nil && !s.State.Stopped {
 		s.findTroubles(q.end)
 	}

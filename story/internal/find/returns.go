@@ -14,8 +14,7 @@ import (
 //	n2  12:00:00  peer n1 became inactive
 //	n2  12:00:09  peer n1 became active
 //
-// From then on only the other logs say how that server stands. And where one log has ended so, an old stop in another may be over too.
-// The prefix of kubectl says as much before any line does: without it, a rolling restart looks like a shutdown of all servers.
+// The last line ends the incident.
 
 // returns finds the line of another log that shows a server back after its own log has ended.
 func (q *analysis) returns(s *server) {
@@ -34,7 +33,6 @@ func (q *analysis) returns(s *server) {
 	if back == nil || s.removedAt(q.end) {
 		return
 	}
-	s.back = back
 	mayBeSuccessor := s.members.between(gone.minus(limit.Quiet), back.at()).any((*event).removes)
 	if i := s.openEnding(); i != nil && !q.skewed && !mayBeSuccessor {
 		i.close(back.Place)
@@ -79,52 +77,4 @@ func (s *server) openEnding() *Incident {
 func (s *server) isNoLateContact(e *event) bool {
 	isLostAgain := s.lost.anyBetween(e.at(), e.at().plus(limit.Settling))
 	return e.at().since(timeOf(s.log.Last)) > limit.ClockSlack || !isLostAgain && e.answered()
-}
-
-// isLogged reports whether a server has a log that would show how it stands at the end.
-func (s *server) isLogged() bool { return s.log != nil && s.back == nil }
-
-// logsEndWithProcesses reports whether the lines prove that a restart can be missing from them: one is, or a server has had company
-// although most were gone by their own logs.
-func (q *analysis) logsEndWithProcesses() bool {
-	hasUnseenCompany := func(w *server) bool {
-		heard := w.heard.latest()
-		if heard == nil || w.aloneAt(q.end) {
-			return false
-		}
-		return q.majority(q.end, func(m *server) bool { return m != w && m.goneSince() < heard.at().minus(limit.Settling) })
-	}
-	return slices.ContainsFunc(q.servers, func(s *server) bool { return s.back != nil || hasUnseenCompany(s) })
-}
-
-// mayBeBackUnseen reports whether a server's log has ended with its process, and no log would show its return.
-func (q *analysis) mayBeBackUnseen(s *server) bool {
-	hasEnded := s.back != nil || s.goneSince() != forever
-	return hasEnded && (q.logsEndWithProcesses() || q.mayOutliveStream(s)) && !slices.ContainsFunc(q.servers, q.watchesPeers)
-}
-
-// mayOutliveStream reports whether a server's log is known to end with its process, and the other logs go on for long enough for the
-// next one to start. A server that runs and still misses it shows that none has.
-func (q *analysis) mayOutliveStream(s *server) bool {
-	if q.endsWithProcess == nil || !q.endsWithProcess(s.log.Name) {
-		return false
-	}
-	isByWitness := func(e *event) bool { return e.by.isLogged() && e.by.goneSince() == forever }
-	isStillMissed := q.end.since(s.lost.where(isByWitness).until()) <= limit.Backoff
-	return q.end.since(timeOf(s.log.Last)) >= limit.MinRest && !isStillMissed
-}
-
-// watchesPeers reports whether a server runs at the end, and its log would show whom it reaches. In most systems only a leader or
-// a candidate talks to all others.
-func (q *analysis) watchesPeers(w *server) bool {
-	if !w.isLogged() || w.goneSince() != forever {
-		return false
-	}
-	stance := q.standingOf(w).Stance
-	return q.system.MissesPeers() || stance == Leading || stance == Seeking
-}
-
-// endedLogs returns the names of the servers whose logs do not show how they stand, because they have ended with a process.
-func (q *analysis) endedLogs() []string {
-	return names(slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return s.back == nil && !q.mayBeBackUnseen(s) }))
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
-// This file has the incidents that single lines state: removed members, slow disks and wrong settings.
+// This file has the incidents that single lines state: removed members, new ids, slow disks and wrong settings.
 
 // removals finds when a server was taken out of the cluster. Each member logs that, and again after each start.
 func (q *analysis) removals(s *server) {
@@ -55,6 +55,21 @@ func afterRemoval(voters uint64) Task {
 		return WhyRemoved
 	}
 	return MindVoters
+}
+
+// newIDs finds when a server came back under another id, or in another cluster.
+func (q *analysis) newIDs(s *server) {
+	for _, e := range s.own {
+		if e.Kind != record.TookNewID {
+			continue
+		}
+		i := q.open(NewID, s, e.Place, Stated)
+		i.Detail, i.Next.Task = OtherID{Former: e.Note.Other, Cluster: e.Note.Text}, FindFormerID
+		if e.Note.Cause == spec.OtherCluster {
+			i.Next.Task = WhichCluster
+		}
+		i.cite(e.Place, SaysSo)
+	}
 }
 
 // bursts divides a server's events of one kind where they pause for longer than some time.

@@ -54,6 +54,7 @@ const (
 	KeepSnapshots
 	KeepRolledBack
 	WhyBootstrap
+	FindFormerID
 
 	// About a process.
 

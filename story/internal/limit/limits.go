@@ -82,6 +82,9 @@ const (
 
 // Repeated lines.
 const (
+	// Burst is how close together lines are that report one failure, as those about several connections to one peer.
+	Burst = Second / 10
+
 	// Stuck is how long a server must apply nothing, for that to be worth a remark.
 	Stuck = 10 * Second
 

@@ -72,11 +72,16 @@ func (w *Watch) keyOf(id spec.ID, n *spec.Note) complaint {
 
 // complains records a line in which a server reports trouble. It returns its moment, or nil if the line says nothing.
 func (w *Watch) complains(id spec.ID, note *spec.Note) *Moment {
+	return w.complainsAt(w.dated(), id, note)
+}
+
+// dated is [Watch.here] for a line that may continue the one before it, and then has its time.
+func (w *Watch) dated() Place {
 	now := w.here()
-	if now.Time == 0 && w.Merged && w.Printed { // it continues the line before it
+	if now.Time == 0 && w.Merged && w.Printed {
 		now.Time = w.journal.current.Last.Time
 	}
-	return w.complainsAt(now, id, note)
+	return now
 }
 
 func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) *Moment {

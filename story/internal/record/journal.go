@@ -15,6 +15,8 @@ type journal struct {
 	current      *Process       // of the current line
 	observations []*Observation // in the order in which they were read
 
+	present *Present // nil only in the state of an earlier release; see [Watch.rebuild]
+
 	program    string      // as the first line of a process names it
 	complained *complained // the last complaint, in whatever group
 
@@ -29,6 +31,8 @@ type journal struct {
 type Process struct {
 	Name string    // empty if the trace is a single stream
 	self ServerRef // the server, once a line names it
+
+	Now Member // the latest that it says
 
 	firstSelf    ServerRef // the first value of self
 	misaddressed bool      // it has got requests that were meant for another member
@@ -100,6 +104,7 @@ const (
 	DroppedEntries // it cuts off the end of its log
 	Exited         // its supervisor says that the process has ended
 	Mended         // it has taken a step of a repair, after which the trouble may still go on
+	TookNewID      // see [spec.TakesNewID]
 )
 
 // Observation is a line that says something about a process, or a run of such lines.
@@ -213,8 +218,9 @@ func (j *journal) keep(gap Silence) {
 	}
 }
 
-// add records an observation of the current log.
-func (j *journal) add(seen *Observation) {
+// add records an observation of the current log. It returns that as it is kept, or nil if it only repeats a start. The next
+// call may reuse one that extends a run.
+func (j *journal) add(seen *Observation) *Observation {
 	s := j.spare
 	if j.spare = nil; s == nil {
 		s = new(Observation)
@@ -224,7 +230,7 @@ func (j *journal) add(seen *Observation) {
 	s.Log = p
 	if s.Kind == ProcessStarted {
 		if p.latest != nil && p.latest.Kind == ProcessStarted && s.Time != 0 && limit.Span(s.Time-p.latest.Time) < limit.Preamble {
-			return // a program may have two lines that could be its first
+			return nil // a program may have two lines that could be its first
 		}
 		s.Proof = p.lineBefore(s)
 		p.start = s
@@ -262,10 +268,11 @@ func (j *journal) add(seen *Observation) {
 	}
 	if j.extends(s) {
 		j.spare = s
-		return
+		return s
 	}
 	p.latest = s
 	j.observations = append(j.observations, s)
+	return s
 }
 
 // lineBefore returns the last line of the process before the one that starts.
@@ -341,6 +348,9 @@ func (j *journal) explain(n *spec.Note, at Place) bool {
 		s.Note.Next = cmp.Or(n.Next, s.Note.Next)
 		s.Note.Repair = cmp.Or(n.Repair, s.Note.Repair)
 		j.changes++
+		if link := p.Now.Links[s.Peer]; link != nil && s.Kind == LostPeer {
+			link.explain(n.Cause, s.Last)
+		}
 	}
 	return true
 }

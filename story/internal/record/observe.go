@@ -47,7 +47,9 @@ func (w *Watch) record(l *Lane, s Observation) {
 	if s.Kind != ProcessStarted {
 		w.journal.wrote(s.Place)
 	}
-	w.journal.add(&s)
+	if kept := w.journal.add(&s); kept != nil {
+		w.update(kept)
+	}
 }
 
 // observationKinds are the notes that the journal keeps as they are.
@@ -62,7 +64,7 @@ var observationKinds = map[spec.NoteKind]ObservationKind{
 	spec.HearsNewer: HeardOthers, spec.HearsLater: HeardOthers,
 	spec.SlowDisk: DiskWasSlow, spec.Overdue: WasOverdue, spec.Misconfigured: SettingWrong, spec.Because: NamedError,
 	spec.Restored: WasRestored, spec.RollsBack: RolledBack, spec.Suspends: Suspended, spec.Resumes: Resumed, spec.LinesDropped: DroppedLines,
-	spec.HoldsRevision: HeldRevision, spec.Exits: Exited,
+	spec.HoldsRevision: HeldRevision, spec.Exits: Exited, spec.TakesNewID: TookNewID,
 }
 
 // recordNote adds a note to the journal. It reports whether the line only continues the one before it.
@@ -71,6 +73,9 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 		return false
 	}
 	s := Observation{Note: *n, Peer: ServerRef{Name: n.Other}}
+	if n.Kind == spec.TakesNewID { // its former id is no peer
+		s.Peer = ServerRef{}
+	}
 	if n.Peer != spec.Nil {
 		s.Peer = ServerRef{Group: w.group, ID: n.Peer}
 	}
@@ -81,6 +86,9 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	if n.Kind == spec.Because && w.journal.explain(n, w.here()) {
 		w.journal.complained.explain(w.journal.current.latest)
 		return true
+	}
+	if n.Kind == spec.Trouble || n.Kind == spec.Overcomes {
+		w.journal.present.seeTrouble(n, w.dated(), w.process())
 	}
 	if n.Cause == spec.OtherMember {
 		w.process().misaddressed = true
@@ -120,14 +128,25 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 			add(Mended)
 		}
 	case spec.CountsVoters:
-		w.process().Voters = n.Of
+		if w.process().Voters = n.Of; n.Of == 0 {
+			w.process().Now.Reconfigured = w.here()
+		}
 	case spec.LeadsTerm:
 		w.recordContact(l)
+		w.recordFollowing(n.Term)
 		if n.Term == 0 && l != nil { // with a term, it is a reign
 			add(BecameLeader)
 		}
 	}
 	return false
+}
+
+// recordFollowing adds to the present that a server becomes a follower, or names its leader. The journal has that only if it ends some trouble.
+func (w *Watch) recordFollowing(term uint64) {
+	if w.Printed {
+		m := &w.journal.current.Now
+		m.Followed, m.FollowedTerm = w.here(), term
+	}
 }
 
 // recordContact records that a server hears from others, if that is news.

@@ -58,6 +58,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		}
 		return
 	case spec.BecomeFollower:
+		w.recordFollowing(shownTerm(a))
 		w.turns(l, spec.Follower, max(l.term, shownTerm(a)))
 		return
 	case spec.TransferLeadership:

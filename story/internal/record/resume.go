@@ -11,6 +11,9 @@ func (w *Watch) Resume(saved *Watch) {
 		}
 	}
 	*w = *saved
+	if w.journal.present == nil {
+		w.rebuild()
+	}
 }
 
 // Reported is what a live watch has announced so far. It is kept here because it must be saved with the journal.

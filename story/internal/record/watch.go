@@ -113,7 +113,7 @@ type note struct {
 // New returns a Watch that has seen nothing.
 func New(clock func() int64) *Watch {
 	return &Watch{
-		Clock: clock, journal: &journal{},
+		Clock: clock, journal: &journal{present: &Present{}},
 		reigns: make(map[uint64]*Reign), elections: make(map[ballot]*Moment), complaints: make(map[complaint]*Moment),
 	}
 }

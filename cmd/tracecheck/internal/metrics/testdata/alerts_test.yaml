@@ -32,6 +32,15 @@ tests:
       - {eval_time: 14m, alertname: ClusterDegraded}
       - {eval_time: 15m, alertname: ClusterDegraded, exp_alerts: [{exp_labels: {trace: b, health: degraded}}]}
 
+  - name: only a health that stays unknown is worth an alert
+    interval: 1m
+    input_series:
+      - {series: 'tracecheck_health{trace="a",health="unknown"}', values: 1x30}
+      - {series: 'tracecheck_health{trace="b",health="unknown"}', values: 1x10 0 1x19}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: ClusterHealthUnknown}
+      - {eval_time: 30m, alertname: ClusterHealthUnknown, exp_alerts: [{exp_labels: {trace: a, health: unknown}}]}
+
   - name: a restart of tracecheck is no outage
     interval: 1m
     input_series:

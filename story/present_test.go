@@ -1,0 +1,123 @@
+package story_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
+)
+
+const ovsdbRows = "testdata/present/ovsdb.yaml"
+
+// recordedHealths are real clusters of three servers, with what was done to each. says must be in the summary.
+var recordedHealths = []struct {
+	logs, mapping string
+	want          health.Word
+	says          string
+}{
+	// Nothing.
+	{"../samples/redisraft/recorded-healthy/trace", "", health.Works, "That assumes that the followers still run"},
+	// The leader was killed and started. RedisRaft logs no contact with it afterwards.
+	{"../samples/redisraft/recorded-leader-killed/trace", "", health.Unknown, "leads (term 2)"},
+	// A follower and the leader were killed, and the third server asks for votes in vain.
+	{"../samples/redisraft/recorded-no-quorum/trace", "", health.Unknown, "the majority may be gone"},
+	// node1 was wiped and initialised again. Both clusters took writes.
+	{"../samples/redisraft/recorded-split-brain/trace", "", health.Degraded, "came back in another cluster, 464de6c8"},
+	// The leader was killed and started.
+	{"../samples/nuraft/recorded-leader-killed/trace", "", health.Works, "server 2 leads"},
+	// A follower and the leader were killed.
+	{"../samples/nuraft/recorded-no-quorum/trace", "", health.Down, "no majority"},
+	// The same, and both were started again.
+	{"../samples/nuraft/recorded-quorum-back/trace", "", health.Works, "server 3 leads"},
+	// All were killed. Two came back empty and elected each other, and three acknowledged writes are gone.
+	{"../samples/nuraft/recorded-two-wiped/trace", "", health.Unknown, "came back without its data"},
+	// SeaweedFS logs only the errors of hashicorp/raft. Its third server started ten seconds late.
+	{"testdata/present/late-start", "", health.Unknown, "--node NAME=FILE"},
+	// Its leader was killed, and the next one complains to the end.
+	{"testdata/present/seaweedfs-one-down", "", health.Degraded, "has been out of reach"},
+	// etcd-1 panics a second after each start, and kubectl has missed its last run.
+	{"testdata/present/crash-missed", "", health.Unknown, "etcd-1"},
+	// The leader etcd-1 was paused for 30 seconds. Its last lines say that it follows etcd-0.
+	{"testdata/present/leader-resumed", "", health.Works, "etcd-0 leads"},
+	// A rolling restart of etcd 3.4, in which etcd-1 loses the running etcd-0 as it shuts down.
+	{"testdata/present/rolling", "", health.Works, "1 may fail"},
+	// All servers of Consul were killed. The lines of compose are synthetic, and begin with a carriage return.
+	{"testdata/present/compose", "", health.Down, "exited"},
+	// The leader of ovsdb-server was killed and started.
+	{"testdata/present/ovsdb-leader-killed", ovsdbRows, health.Works, "node1, the leader, crashed or was stopped"},
+	// A follower and the leader were killed.
+	{"testdata/present/ovsdb-no-quorum", ovsdbRows, health.Unknown, "the majority may be gone"},
+	// node3 was wiped and joined under a new id, while its old one is still a voter. The report quotes its warnings.
+	{"testdata/present/ovsdb-wiped", ovsdbRows, health.Unknown, "node3 logged the warning"},
+}
+
+func checkRecorded(t *testing.T, logs, mapping string) (*report.Report, string) {
+	options, err := check.NewOptions("", mapping, false)
+	require.NoError(t, err)
+	reports, err := check.Files([]string{logs}, options)
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	var summary strings.Builder
+	require.NoError(t, report.Summary(&summary, reports[0], report.TextOptions{}))
+	return reports[0], strings.Join(strings.Fields(summary.String()), " ")
+}
+
+func TestRecordedHealth(t *testing.T) {
+	for _, c := range recordedHealths {
+		t.Run(filepath.ToSlash(c.logs), func(t *testing.T) {
+			r, summary := checkRecorded(t, c.logs, c.mapping)
+			require.Equal(t, c.want, r.Health.Word(), summary)
+			require.Contains(t, summary, c.says)
+		})
+	}
+}
+
+// TestSecondGroupIsNoLoss: in these synthetic lines, an unknown program around etcd's raft starts a second group.
+func TestSecondGroupIsNoLoss(t *testing.T) {
+	r, summary := checkRecorded(t, "testdata/present/two-groups", "")
+	require.NotEmpty(t, r.Story.Incidents)
+	for _, i := range r.Story.Incidents {
+		require.Equal(t, story.Suspected, i.Kind)
+		require.False(t, i.Loss())
+	}
+	require.Contains(t, summary, "If its program runs only one Raft group")
+}
+
+// complaintsOfConsul returns synthetic logs in which the leader n1 misses n3 twice a second for ten seconds, and writes on for a while.
+func complaintsOfConsul(quiet int) []file {
+	line := func(tenths int, text string) string {
+		return fmt.Sprintf("2026-03-02T10:%02d:%02d.%d00Z [INFO]  agent.server.raft: %s\n", tenths/600, tenths/10%60, tenths%10, text)
+	}
+	const refused = `failed to heartbeat to: peer=10.0.0.3:8300 error="dial tcp 10.0.0.3:8300: connect: connection refused"`
+	var files []file
+	for n := 1; n <= 3; n++ {
+		follows := fmt.Sprintf(`entering follower state: follower="Node at 10.0.0.%d:8300 [Follower]" leader=`, n)
+		files = append(files, file{name: fmt.Sprintf("n%d.log", n), lines: []string{line(0, follows)}})
+	}
+	leader := []string{
+		line(10, `entering candidate state: node="Node at 10.0.0.1:8300 [Candidate]" term=2`),
+		line(11, `entering leader state: leader="Node at 10.0.0.1:8300 [Leader]"`),
+		line(12, `pipelining replication: peer="{Voter 10.0.0.2:8300 10.0.0.2:8300}"`),
+		line(12, `pipelining replication: peer="{Voter 10.0.0.3:8300 10.0.0.3:8300}"`),
+	}
+	for tenths := 100; tenths <= 200; tenths += 5 {
+		leader = append(leader, line(tenths, refused))
+	}
+	files[0].lines = append(append(files[0].lines, leader...), line(200+10*quiet, "starting snapshot up to: index=90"))
+	return files
+}
+
+func TestComplaintsThatStopLeaveAMemberUnknown(t *testing.T) {
+	for quiet, want := range map[int]health.Word{1: health.Degraded, 20: health.Degraded, 30: health.Unknown, 600: health.Unknown} {
+		reports := reportsOn(t, complaintsOfConsul(quiet))
+		require.Len(t, reports, 1)
+		require.Equal(t, want, reports[0].Health.Word(), "after %d s", quiet)
+	}
+}
