@@ -43,7 +43,7 @@ var recordedHealths = []struct {
 	// Its leader was killed, and the next one complains to the end.
 	{"testdata/present/seaweedfs-one-down", "", health.Degraded, "has been out of reach"},
 	// etcd-1 panics a second after each start, and kubectl has missed its last run.
-	{"testdata/present/crash-missed", "", health.Unknown, "etcd-1"},
+	{"testdata/present/crash-missed", "", health.Degraded, "etcd-1 is away"},
 	// The leader etcd-1 was paused for 30 seconds. Its last lines say that it follows etcd-0.
 	{"testdata/present/leader-resumed", "", health.Works, "etcd-0 leads"},
 	// A rolling restart of etcd 3.4, in which etcd-1 loses the running etcd-0 as it shuts down.

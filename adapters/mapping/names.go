@@ -23,7 +23,7 @@ type writer struct {
 
 	// restarted says that a process has started since the log last named its server. Another name is then that of the same server.
 	restarted bool
-	mixed     spec.Ref // the first line in which the name changes without a start, or 0
+	mixed     spec.Ref // the first line in which the name changes without a start, or the cluster changes; or 0
 
 	// The last two servers that envelopes have named, and whether one has come back after the other.
 	signer, before string
@@ -79,6 +79,9 @@ func (d *decoder) tie(r *parsedLine) (change spec.Note) {
 	}
 	w := &d.writer
 	change, w.cluster = w.newID(own), cmp.Or(own.Cluster, w.cluster)
+	if change.Cause == spec.OtherCluster { // its terms are no longer those of the other logs
+		w.mixed = cmp.Or(w.mixed, r.ref)
+	}
 	if own.ID != "" {
 		w.calls(&w.id, own.ID, r.ref)
 		w.restarted = false

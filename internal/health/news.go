@@ -19,7 +19,7 @@ type News struct {
 	phase      Word
 	phaseSince time.Time
 
-	heldAt time.Time // when the reported word was last seen
+	leftAt time.Time // since when the reported word has not been seen
 }
 
 // A situation is the facts of [Health.Line] for which an operator would act differently. The leader is none: elections have their own lines.
@@ -48,18 +48,18 @@ func (n *News) See(h *Health, now time.Time) bool {
 		n.seen, n.seenSince = s, now
 	}
 	if s.phase() != n.phase {
+		if n.phase == n.reported.phase() {
+			n.leftAt = now
+		}
 		n.phase, n.phaseSince = s.phase(), now
 	}
 	since := n.seenSince
 	if s.phase() != n.reported.phase() {
 		since = n.phaseSince
 	}
-	if s.phase() == n.reported.phase() {
-		n.heldAt = now
-	}
 	isFirst := !n.HasReported()
 	// A member in a crash loop is away and unknown in turn, and neither may last.
-	isOutdated := n.reported.word == Works && s.phase() != Down && now.Sub(n.heldAt) >= doubtTime
+	isOutdated := n.reported.word == Works && s.phase() != Works && s.phase() != Down && now.Sub(n.leftAt) >= doubtTime
 	switch {
 	case s == n.reported:
 		return false
@@ -67,7 +67,7 @@ func (n *News) See(h *Health, now time.Time) bool {
 	case now.Sub(since) < h.patience() && !isOutdated:
 		return false
 	}
-	n.reported, n.heldAt = s, now
+	n.reported = s
 	return true
 }
 

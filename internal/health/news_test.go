@@ -93,5 +93,5 @@ func TestPartitionsThatAreAllOfflineAreNewsAtOnce(t *testing.T) {
 
 func TestWorksDoesNotStandWhileWorseHealthsTakeTurns(t *testing.T) {
 	away, unknown := group(Stores, Stores, Absent), group(Stores, Stores, Unseen)
-	assert.Equal(t, []int{1, 4}, reported(Logs, 5*time.Second, healthy, healthy, away, unknown, away, unknown))
+	assert.Equal(t, []int{1, 5}, reported(Logs, 5*time.Second, healthy, healthy, away, unknown, away, unknown))
 }

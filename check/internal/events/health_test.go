@@ -27,7 +27,7 @@ func TestATraceThatBeginsAgainDoesNotRepeatItsHealth(t *testing.T) {
 			p.Health(health.Assess(health.Group{
 				Source: health.Logs, List: health.Stated, SeesLinks: true, Claims: []health.Claim{{Leader: "n1", By: "n1"}},
 				Members: []health.Member{{Name: "n1", Condition: health.Stores}, {Name: "n2", Condition: health.Stores}, {Name: "n3", Condition: third}},
-			}), now)
+			}), now, now)
 		}
 	}
 	show(titles{"n1", "n2"}, health.Absent)

@@ -114,11 +114,12 @@ func (q *analysis) allWiped() bool {
 	return q.relapsed() && !slices.ContainsFunc(q.servers, kept)
 }
 
-// rebuilt returns the accidents of logs that look like several clusters, if a relapse explains that. Each rests on
-// one server's own log.
+// rebuilt returns the accidents of logs that look like several clusters, if a relapse or a new id explains that. Each
+// rests on one server's own log.
 func (q *analysis) rebuilt() (accidents []*Incident) {
-	if !q.relapsed() {
+	isNewID := func(i *Incident) bool { return i.Kind == NewID }
+	if !q.relapsed() && !slices.ContainsFunc(q.incidents, isNewID) {
 		return nil
 	}
-	return slices.DeleteFunc(q.incidents, func(i *Incident) bool { return !i.Kind.Accident() && i.Kind != Suspected })
+	return slices.DeleteFunc(q.incidents, func(i *Incident) bool { return !i.Kind.Accident() && i.Kind != Suspected && !isNewID(i) })
 }
