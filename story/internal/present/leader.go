@@ -18,7 +18,9 @@ func (c *Cluster) left(l *lead) (at record.Place) {
 	}
 	// Soon after an election, news of a later term may be the late answer to an old request. A leader that does step down says so again.
 	isLateAnswer := down.MayBeLate && record.Between(l.Elected, down.Place) <= limit.Quiet && record.Between(down.Place, s.lastLine()) >= limit.Overlooked
-	if isAfter(down.Place, l.Elected) && down.Ref != l.Elected.Ref && !isLateAnswer && (down.Time > l.Elected.Time || down.Ref > l.Elected.Ref) {
+	// In a log that starts late, the line in which it steps down may be the first to show that it has led.
+	isLater := down.Time > l.Elected.Time || down.Time == l.Elected.Time && down.Ref >= l.Elected.Ref
+	if isLater && !isLateAnswer {
 		at = down.Place
 	}
 	if record.Between(l.Elected, s.Started()) > limit.ClockSlack {
