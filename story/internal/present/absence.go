@@ -108,7 +108,7 @@ func (c *Cluster) isOpen(l *link) bool {
 func (c *Cluster) backAt(l *link) record.Place {
 	s := l.to
 	if c.Skewed {
-		return l.Answered
+		return l.Reached
 	}
 	at := record.Later(l.Answered, s.Started())
 	lacksThisLeader := slices.ContainsFunc(c.leads, func(led *lead) bool {
