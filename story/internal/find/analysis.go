@@ -30,6 +30,7 @@ type analysis struct {
 	label        func(record.ServerRef) string                // see [record.Watch.Label]
 	addresses    func(record.ServerRef) []string              // see [record.Watch.Addresses]
 	campaigned   func(g *spec.Group, first, last uint64) bool // see [record.Watch.Campaigned]
+	isObserver   func(node string) bool                       // see [record.Watch.IsObserver]
 	system       advice.System
 	basis        assume.Basis
 	skewed       bool                           // the clocks of the logs disagree
@@ -150,7 +151,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
-		untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
+		isObserver: w.IsObserver, untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
 	}
 	q.now = sync.OnceValue(func() *present.Cluster { return presentOf(w, skewed, 0) })
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil
