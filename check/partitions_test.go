@@ -59,3 +59,11 @@ func TestAResignedLeaderHidesNoElection(t *testing.T) {
 	require.Len(t, outages, 1)
 	require.Equal(t, 42*time.Second, time.Duration(outages[0].To.Time-outages[0].From.Time).Round(time.Second))
 }
+
+// TestAnOutageOfUnknownLengthIsTold: the controller whose log is missing may have led epoch 7.
+func TestAnOutageOfUnknownLengthIsTold(t *testing.T) {
+	story := jsonOf(t, reportOnRecords(t, "resigned-leader-two-logs.tar.xz")).Get("story")
+	require.JSONEq(t, `[true]`, story.Get("outages.#.untimed").Raw)
+	require.Contains(t, story.Get("incidents").Raw, "heard from no majority and stepped down")
+	require.NotContains(t, story.Raw, "42.2 s")
+}

@@ -44,7 +44,8 @@ func (q *analysis) blameLastAbsence(o *leadership, outage Outage) {
 	for _, k := range slices.Backward(outage.Incidents) {
 		i := q.incidents[k]
 		if i.Kind.absence() && i.Server != o.leader.name && !i.vague && timeOf(i.From) <= o.left.at() {
-			if o.left.at().since(timeOf(i.From)) <= limit.Quiet {
+			isRecent := o.left.at().since(timeOf(i.From)) <= limit.Quiet
+			if isRecent || i.Ground != Inferred { // a leader may wait longer, and no other sentence would tell the outage
 				i.lostMajority = cmp.Or(i.lostMajority, o)
 			}
 			return
