@@ -160,7 +160,7 @@ func (c *Cluster) showsAway(l *link) bool {
 	since := c.missedSince(l)
 	lasted := record.Between(since, l.Missed.Last)
 	if c.Skewed {
-		return witness.Leads() && lasted >= limit.Settling
+		return c.leadsNow(witness) && lasted >= limit.Settling
 	}
 	isSilent := s.isSilentSince(since) && !c.hasLostOnlyOneLink(l)
 	isRefused := l.Cause == spec.Refused
