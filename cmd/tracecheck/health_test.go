@@ -24,7 +24,7 @@ func TestHealth(t *testing.T) {
 		{"learner --fail-on degraded", 0, `The cluster works.*cp4 \S+:2380 learner.*not checked.*the learner cp4`, ""},
 		{"../../../../story/testdata/states/etcd-leader-paused --fail-on down", 0, `degraded: n3 is away`, ""},
 		{"../../../../story/testdata/states/etcd-leader-paused --fail-on loss,degraded", 1, `no further one may fail`, ""},
-		{"../../../../samples/redisraft/recorded-leader-killed/trace --fail-on down", 4, `the health is unknown`, "may fail"},
+		{"../../../../samples/redisraft/recorded-leader-killed/trace --fail-on down", 4, `the health is unknown`, `\d may fail`},
 		{"odd-member", 1, `cp2 \S+ is 7 revisions ahead of.*\(1 violation\)`, "behind"},
 		{"paste.txt", 1, `CORRUPT.*20 kB`, ""},
 		{"nats-answers.json.gz", 0, `not checked.*keeps changing`, ""},

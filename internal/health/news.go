@@ -58,8 +58,9 @@ func (n *News) See(h *Health, now time.Time) bool {
 		since = n.phaseSince
 	}
 	isFirst := !n.HasReported()
-	// A member in a crash loop is away and unknown in turn, and neither may last.
-	isOutdated := n.reported.word == Works && s.phase() != Works && s.phase() != Down && now.Sub(n.leftAt) >= doubtTime
+	// Worse healths may take turns, as for a member in a crash loop, and none may last. A down cluster still waits for an election.
+	isWorse := Compare(s.word, n.reported.word) < 0 || s.word == Unknown && n.reported.word == Degraded
+	isOutdated := isWorse && s.word != Down && s.phase() != n.reported.phase() && now.Sub(n.leftAt) >= doubtTime
 	switch {
 	case s == n.reported:
 		return false

@@ -123,10 +123,20 @@ func (c *Cluster) stateOf(l *lead) (g GroupState) {
 	case c.isStillSealed(l.leader): // it has led nobody, so its log says nothing of the others
 	case c.majority(seeksLeader):
 		g.Leaderless = c.campaignAfter(l.leader)
+	case slices.ContainsFunc(l.leader.own, c.hasFallenSilent):
 	default:
 		g.Leader, g.Term = l.leader.name, l.Term
 	}
 	return g
+}
+
+// hasFallenSilent reports whether a server's log has ended amid regular complaints about a peer, which another server goes on making.
+// Had it run on, so would they.
+func (c *Cluster) hasFallenSilent(l *link) bool {
+	if l.to == nil || c.Skewed || l.Missed.Length() < limit.Settling || !c.isOpen(l) || !l.from.isSilentSince(l.Missed.Last) {
+		return false
+	}
+	return record.Between(l.Missed.Last, l.to.missed()) > max(intervalsMissed*l.Missed.Interval(), limit.Quiet)
 }
 
 // campaignAfter returns since when some server has campaigned in vain, if the log of the leader has ended before that.
