@@ -18,31 +18,6 @@ func filesIn(page, language string) [][]string {
 	return regexp.MustCompile("(?s)```"+language+"\n(?://|#) (\\S+)\n(.*?)```").FindAllStringSubmatch(page, -1)
 }
 
-// TestCallsInPython runs the recorder of RPCs in examples/recorders, with dataclasses as they are. Those in Rust and Java need
-// libraries, so `make test-manual` runs them.
-func TestCallsInPython(t *testing.T) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("there is no python3 here")
-	}
-	hook, err := os.ReadFile("examples/recorders/calls.py")
-	require.NoError(t, err)
-	run := exec.Command("python3", "-c", string(hook)+`
-from dataclasses import make_dataclass
-Ask = make_dataclass("Ask", ["term", "last_log_index", "last_log_term"])
-Vote = make_dataclass("Vote", ["term", "vote_granted"])
-calls = Calls("trace.ndjson", ["a", "b", "c"])
-calls.call("a", "c", Ask(1, 0, 0), None)
-calls.call("a", "b", Ask(1, 0, 0), Vote(1, True))
-calls.call("c", "b", Ask(1, 0, 0), Vote(1, True))
-`)
-	run.Dir = t.TempDir()
-	out, err := run.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	report, err := tracecheck.CheckFiles([]string{filepath.Join(run.Dir, "trace.ndjson")}, tracecheck.Options{})
-	require.NoError(t, err)
-	require.ErrorContains(t, report.Err(), "violation V01")
-}
-
 // TestRecorders runs the recorders of examples/recorders. The election that they record conforms.
 // The one in Rust needs a crate, which the test may not download.
 func TestRecorders(t *testing.T) {

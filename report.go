@@ -33,6 +33,19 @@ const (
 // Verdict returns the worst verdict of the traces.
 func (r *Report) Verdict() Verdict { return Verdict(report.VerdictOf(r.traces)) }
 
+// Unseen returns the ids of the classic bugs that none of the traces could have shown, such as "stale-truncation". A pass says
+// nothing about those; "tracecheck explain" says what would show each. It is nil unless a trace is your own recording of a Raft.
+func (r *Report) Unseen() []string {
+	if len(r.traces) == 0 {
+		return nil
+	}
+	unseen := r.traces[0].Summary.Unseen
+	for _, trace := range r.traces[1:] {
+		unseen = unseen.And(trace.Summary.Unseen)
+	}
+	return unseen.IDs()
+}
+
 // Finding is a line that breaks a rule.
 type Finding struct {
 	Class   Verdict // Violation, Alarm or Inconclusive; empty for a flaw of the log itself, such as a repeated line

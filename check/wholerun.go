@@ -35,7 +35,7 @@ const (
 
 // mayBeWholeRun reports whether a trace of plain events has what a whole run needs, and was not checked as one.
 func mayBeWholeRun(r *report.Report) bool {
-	if r.Adapter != plain.Name || len(r.Groups.List) != 1 {
+	if r.Adapter != plain.Name && r.Groups.Rows == nil || len(r.Groups.List) != 1 {
 		return false
 	}
 	g := r.Groups.List[0]
@@ -68,8 +68,9 @@ func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines 
 	if len(findings) == 0 {
 		return
 	}
+	s.Unseen.RuleOutWholeRun()
 	f, evidence := findings[0], ""
-	if lacks, needed := committed.lacking(findings); lacks != nil {
+	if lacks, needed := committed.lacking(findings); lacks != nil && r.Groups.Rows == nil { // the rows say all that their author knows
 		j.reread(ctx, o, math.MaxInt, needed.count)
 		f, evidence = lacks, needed.evidence(lacks != f || s.Actions < shortestRun)
 	}

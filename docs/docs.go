@@ -13,6 +13,7 @@ import (
 //go:embed steps.md trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
 //go:embed adapters/mapping.md adapters/kraft.md adapters/etcd-*.md adapters/hashicorp*.md adapters/ccf.md
 //go:embed alerts.yaml report.schema.json findings.schema.json trace-format.schema.json
+//go:embed internal/hooks/hook.* internal/hooks/Hook.java internal/hooks/labrpc/record.go
 var pages embed.FS
 
 func init() { manual.Pages = pages }

@@ -14,7 +14,7 @@ import (
 // rulesOfReplicas judge what the servers of a trace of calls have applied.
 var rulesOfReplicas = []*spec.Rule{&invariants.StateMachineSafety.Rule, &invariants.StateEqual.Rule}
 
-// comparison says whether two replicas have shown the same index, in a trace of calls.
+// comparison says whether two replicas have shown the same index.
 type comparison struct {
 	shown    spec.Contents // who has shown each index first
 	compared bool

@@ -7,6 +7,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
+	"github.com/tracecheck/tracecheck/invariants"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // Aspect is one thing that a reader may take a pass to promise, and whether the input allowed us to check it.
@@ -46,8 +48,12 @@ func (s *Summary) Cover(a Aspect) {
 
 // coverTopics derives the aspects of a built-in protocol from the rules that were decided. A topic that has been covered
 // already is left alone, since whoever did that knows more.
-func (s *Summary) coverTopics(showsFollowerLogs bool) {
-	for _, a := range []Aspect{s.elections(), s.entries(showsFollowerLogs), s.data(), s.clients()} {
+func (s *Summary) coverTopics(groups []*trial) {
+	all := []Aspect{s.elections(), s.entries(slices.ContainsFunc(groups, (*trial).showsFollowerLogs)), s.data(groups), s.clients()}
+	if isOfSteps := !slices.ContainsFunc(groups, func(t *trial) bool { return t.calls }); isOfSteps && s.Unseen != nil && s.MaxCommit > 0 {
+		all = append(all, s.majorities())
+	}
+	for _, a := range all {
 		if !slices.ContainsFunc(s.Aspects, func(known Aspect) bool { return known.Topic == a.Topic }) {
 			s.Aspects = append(s.Aspects, a)
 		}
@@ -82,6 +88,11 @@ func (s *Summary) elections() Aspect {
 // entries does not count the ends of logs that a production log shows at an election or a start.
 func (s *Summary) entries(showsFollowerLogs bool) Aspect {
 	switch {
+	case s.Unseen != nil && s.Unseen.way == viaCalls: // see [Summary.coverCalls]
+	case s.Unseen != nil && !(showsFollowerLogs && s.Unseen.shown.has(everyStep)): // then a missing line explains any commit
+		if s.keepsCommits() {
+			return Aspect{Topic: TopicEntries, Checked: true, Text: "that each new leader has the committed entries"}
+		}
 	case !showsFollowerLogs: // a leader's commit index alone says nothing of replication
 	case s.checked(ruletopic.Commits):
 		return Aspect{Topic: TopicEntries, Checked: true, Text: "replication and commits"}
@@ -91,9 +102,33 @@ func (s *Summary) entries(showsFollowerLogs bool) Aspect {
 	return Aspect{Topic: TopicEntries, Text: "the replication of entries"}
 }
 
-func (s *Summary) data() Aspect {
+// tallyOf returns how often a rule was decided. That is never if the options leave it out.
+func (s *Summary) tallyOf(r *spec.Rule) Coverage {
+	if at := slices.IndexFunc(s.Coverage, func(c Coverage) bool { return c.Rule == r }); at >= 0 {
+		return s.Coverage[at]
+	}
+	return Coverage{}
+}
+
+// keepsCommits reports whether Leader Completeness was decided for each leader, and there was a commit that one could have lacked.
+func (s *Summary) keepsCommits() bool {
+	c := s.tallyOf(&invariants.LeaderCompleteness.Rule)
+	return s.MaxCommit > 0 && s.Elections > 1 && c.Assumed == 0 && c.Verified >= s.Elections
+}
+
+func (s *Summary) majorities() Aspect {
+	c := s.tallyOf(spec.CommitQuorum)
+	isCounted := s.Unseen.shown.has(everyStep) && c.Verified > 0 && c.Assumed == 0
+	return Aspect{Topic: votersGap.Topic, Checked: isCounted, Text: "the majorities of commits"}
+}
+
+func (s *Summary) data(groups []*trial) Aspect {
 	if s.checked(ruletopic.Data) {
 		return Aspect{Topic: TopicData, Checked: true, Text: "the hashes of their state machines"}
+	}
+	isCompared := func(t *trial) bool { return t.appliedEntries.compared && !t.calls }
+	if slices.ContainsFunc(groups, isCompared) && s.tallyOf(&invariants.StateMachineSafety.Rule).Verified > 0 {
+		return Aspect{Topic: TopicData, Checked: true, Text: "that the servers apply the same entries"}
 	}
 	if s.Account != nil && s.Account.Compared > 0 {
 		return Aspect{Topic: TopicData, Checked: true, Text: "the copies of partitions on several brokers"}

@@ -71,6 +71,7 @@ func (s *Summary) coverCalls() {
 	commits := s.checked(ruletopic.CommitQuorum) && !lacks("commits")
 	switch {
 	case logs && commits:
+		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "the logs of the leaders, and the majorities of commits"})
 	case logs:
 		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "the logs of the leaders"})
 	case commits:

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -153,6 +154,10 @@ func (t *trial) countCalls() {
 func (t *trial) noteCalls(s *Summary) {
 	if len(t.group.Keys) > 0 {
 		s.note("keys", "these keys of Figure 2 were read: "+strings.Join(t.group.Keys, ", "))
+	}
+	if keys := t.group.UnreadBeside; keys != nil {
+		s.note("unread", prose.Choose(len(keys), "the key ", "the keys ")+prose.List(keys)+" beside the calls "+prose.Choose(len(keys), "is", "are")+
+			" not read; a server's state needs a line of its own (tracecheck help recorders)")
 	}
 	t.noteRenumberings(s)
 	t.noteGaps(s)

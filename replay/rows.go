@@ -3,7 +3,6 @@ package replay
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -12,7 +11,7 @@ import (
 )
 
 // This file writes the notes of the summary for a log that is read by the rows of a mapping. They help its author to see whether
-// the rows mean what they should, and which further row would check more.
+// the rows mean what they should.
 
 // noteRows says which servers the rows have found, and which rows have done nothing.
 func (c *Checker) noteRows(s *Summary) {
@@ -39,28 +38,8 @@ func (c *Checker) noteRows(s *Summary) {
 	if rows.CountsFromZero && s.Violations+s.Open > 0 {
 		s.note("indexes", indexesFromOne)
 	}
-	switch {
-	case rows.IsDraft:
+	if rows.IsDraft {
 		s.Left.Add(assume.Unchecked, `the mapping is still a draft; decide on the rows in its comments, and then delete the line "draft: true"`)
-	case s.Violations == 0:
-		noteFurtherRows(s, rows)
-	}
-}
-
-// coverRows says what the rows have let the rules compare, beyond the elections.
-func (c *Checker) coverRows(s *Summary) {
-	if c.groups.Rows == nil {
-		return
-	}
-	_, fitted := c.groups.Rows.Shown()
-	if fitted.Has(conventions.OfCommits) {
-		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "that commits are kept"})
-		knowsVoters := c.groups.WholeRun && len(c.groups.Voters) > 0
-		countsCopies := knowsVoters && fitted.Has(conventions.OfCopies|conventions.OfAcks)
-		s.Cover(Aspect{Topic: votersGap.Topic, Checked: countsCopies, Text: "the majorities of commits"})
-	}
-	if fitted.Has(conventions.OfCommands) {
-		s.Cover(Aspect{Topic: TopicData, Checked: true, Text: "that the servers apply the same entries"})
 	}
 }
 
@@ -78,44 +57,15 @@ func serversOf(groups *spec.Groups) (all []string) {
 	return all
 }
 
-// furtherRows says what shows each topic, and which fault that finds. The most useful come first.
-var furtherRows = []struct {
-	topic       conventions.Topics
-	finds, with string
-}{
-	{conventions.OfLeaders, "two leaders of a term", "BecomeLeader with {currentTerm}"},
-	{conventions.OfVotes, "a second vote in a term", "VoteAccepted with {candidateId} and {currentTerm}"},
-	{conventions.OfCommands, "replicas that differ", "Apply with {index} and {command}"},
-	{conventions.OfCommits, "a lost commit", "AdvanceCommitIndex with {commitIndex} and {currentTerm}"},
-	{conventions.OfOffers, "a winner that lacks a committed entry", "Timeout with {currentTerm}, {ownLastIndex} and {ownLastTerm}"},
-	{conventions.OfCopies | conventions.OfAcks, "a commit without a majority", "Append with {index}, for the entries of a follower"},
-	{conventions.OfRestarts, "what a restart loses", "Restart with {currentTerm} and {ownLastIndex}"},
-}
-
-func noteFurtherRows(s *Summary, rows *conventions.Rows) {
-	const most = 3
-	stated, _ := rows.Shown()
-	var advice []string
-	for _, further := range furtherRows {
-		if !stated.Has(further.topic) && len(advice) < most {
-			advice = append(advice, further.with+", to find "+further.finds)
-		}
+// noteWholeRunOfRows keeps a run from passing as a whole one if no row can show a vote. It reports whether no declaration could add
+// anything to these rows.
+func (t *trial) noteWholeRunOfRows(s *Summary) (isSettled bool) {
+	showsVotes := t.group.Conventions.Holds(conventions.Votes)
+	if t.group.WholeRun && !showsVotes && s.Doubt.Ref == 0 {
+		s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "no row shows a vote with its term, so no majority can be checked; add one for VoteAccepted, or leave out --whole-run"
 	}
-	if advice != nil {
-		s.note("more", "add a row, and log its line if the program has none: "+strings.Join(advice, "; "))
-	}
-}
-
-// noteWholeRunOfRows advises --whole-run where the rows show what it needs, and keeps a run from passing as a whole one where
-// they do not.
-func (t *trial) noteWholeRunOfRows(s *Summary, rows *conventions.Rows) (isSettled bool) {
-	stated, fitted := rows.Shown()
-	showsMajorities := fitted.Has(conventions.OfVotes) && fitted.Has(conventions.OfCopies|conventions.OfAcks)
-	if t.group.WholeRun && !stated.Has(conventions.OfVotes) && s.Doubt.Ref == 0 {
-		s.Doubt.Ref, s.Doubt.Why = t.first.Ref(), "no row shows a vote, so no majority can be checked; add one for VoteAccepted, or leave out --whole-run"
-	}
-	if fitted.Has(conventions.OfVotes) && t.rows != nil {
+	if showsVotes && t.rows != nil {
 		t.doubtEarlyWin(s)
 	}
-	return !t.group.WholeRun && !showsMajorities
+	return !t.group.WholeRun && !(showsVotes && t.showsFollowerLogs())
 }

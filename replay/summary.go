@@ -70,6 +70,8 @@ type Summary struct {
 
 	// Aspects say in the user's terms what was checked and what was not; see [Summary.Cover].
 	Aspects []Aspect
+	// Unseen is nil unless the trace is a user's own recording of a Raft.
+	Unseen *Unseen `state:"-"`
 
 	// Situations says how often each has occurred; nil unless the trace shows the messages of a Raft. OwnRecorder is set if
 	// the user has recorded them, so that the trace is probably that of a test.
@@ -157,8 +159,8 @@ func (c *Checker) Finish() *Summary {
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() }) {
 		c.coverHoldings(s)
-		c.coverRows(s)
-		s.coverTopics(slices.ContainsFunc(live, (*trial).showsFollowerLogs))
+		s.Unseen = unseen(s.Coverage, live, c.groups.Rows != nil)
+		s.coverTopics(live)
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {
 		s.coverCalls()
@@ -209,7 +211,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	}
 	t.countSituations(s)
 	t.noteReading(s)
-	if rows := c.groups.Rows; rows == nil || !t.noteWholeRunOfRows(s, rows) {
+	if c.groups.Rows == nil || !t.noteWholeRunOfRows(s) {
 		t.noteDeclarations(s)
 	}
 	t.noteHazards(s, c.options.Skip)

@@ -24,6 +24,7 @@ func (r *Report) aspects() []replay.Aspect {
 func (r *Report) covered() (checked, unchecked []string) {
 	for _, a := range r.aspects() {
 		switch {
+		case a.Checked && strings.Contains(strings.Join(checked, "; "), a.Text): // both ways of recording a run have checked it
 		case a.Checked:
 			checked = append(checked, a.Text)
 		case a.Needs != "":
@@ -132,4 +133,5 @@ func (w *writer) uncheckedOfPasses(rs []*Report) {
 		line = "among the passes: " + line
 	}
 	w.aspect("not checked", line)
+	w.unseen(unseenInPasses(rs))
 }

@@ -83,7 +83,9 @@ func (r *Report) isForVerbose(note replay.Note) bool {
 	switch note.Topic {
 	case "reading", "logging", "likely", "unread":
 		return r.isPlain()
-	case "more", "voters":
+	case "more":
+		return r.needsRows() || r.unseenInPass() != nil
+	case "voters":
 		return r.needsRows()
 	case "keys":
 		mayBeMisread := len(r.Summary.Gaps) > 0 || strings.Contains(note.Text, "(guessed)")
@@ -91,3 +93,6 @@ func (r *Report) isForVerbose(note replay.Note) bool {
 	}
 	return false
 }
+
+// hasRows reports whether the rows of a mapping have read the lines.
+func (r *Report) hasRows() bool { return r.Groups != nil && r.Groups.Rows != nil }

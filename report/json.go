@@ -42,6 +42,7 @@ type traceDocument struct {
 	Findings    []findingDocument     `json:"findings"`
 	Coverage    []coverageDocument    `json:"coverage"`
 	Aspects     []replay.Aspect       `json:"aspects,omitempty"`
+	Unseen      []string              `json:"unseen,omitzero"`
 	Notes       []replay.Note         `json:"notes,omitempty"`
 	Use         *Use                  `json:"specification,omitempty"`
 	Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
@@ -216,9 +217,9 @@ func (r *Report) document() traceDocument {
 		Health:  r.Health.Word(), Quorum: r.quorumDocument(), Partitions: r.partitionsDocument(),
 		Data: r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(), State: r.stateDocument(), Status: r.Status,
 		Aspects: r.aspects(), Differences: r.differences(), History: r.History, Use: r.Use, Unexplained: r.unexplainedDocuments(),
-		Notes: slices.Concat(r.errorNotes(), s.Notes), Roster: r.rosterDocument(), Assumptions: r.assumptionDocuments(), Omissions: r.omissionDocuments(),
+		Notes: slices.Concat(r.errorNotes(), s.Notes, r.nextAddition()), Roster: r.rosterDocument(), Assumptions: r.assumptionDocuments(), Omissions: r.omissionDocuments(),
 	}
-	d.Hazards = r.hazardDocuments()
+	d.Hazards, d.Unseen = r.hazardDocuments(), s.Unseen.IDs()
 	if s.Situations != nil {
 		d.Situations = make(map[string]uint64)
 	}
@@ -316,11 +317,12 @@ func StreamEnd(out io.Writer, r *Report) error {
 		Summary summaryDocument  `json:"summary"`
 		Data    *dataDocument    `json:"data,omitempty"`
 		Aspects []replay.Aspect  `json:"aspects,omitempty"`
+		Unseen  []string         `json:"unseen,omitzero"`
 		Hazards []hazardDocument `json:"hazards,omitempty"`
 
 		Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
 		State       *stateDocument        `json:"state,omitempty"`
-	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects, d.Hazards, d.Unexplained, d.State})
+	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects, d.Unseen, d.Hazards, d.Unexplained, d.State})
 }
 
 func line(out io.Writer, v any) error {

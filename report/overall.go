@@ -44,7 +44,7 @@ func (r *Report) Slim() *Report {
 	return &Report{
 		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict, Needs: r.Needs, Held: r.Held, History: r.History, Assumed: r.Assumed.MayHide(),
 		Summary: &replay.Summary{
-			Verdict: s.Verdict, Disks: s.Disks, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations, OwnRecorder: s.OwnRecorder,
+			Verdict: s.Verdict, Disks: s.Disks, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations, OwnRecorder: s.OwnRecorder, Unseen: s.Unseen,
 		},
 	}
 }

@@ -204,6 +204,9 @@ func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
 func Covered(out io.Writer, r *Report) error {
 	w := &writer{w: out}
 	w.aspects(r, "", false)
+	if u := r.Summary.Unseen; u != nil && r.mayReassure() {
+		w.unseenBugs(u)
+	}
 	return w.err
 }
 

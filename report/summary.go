@@ -65,6 +65,10 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	} else if mayLackLines && mayBeComplete && s.Verdict == replay.Inconclusive {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), to rule out a missing line")
 	}
+	w.unseen(r.unseenInPass())
+	if u := s.Unseen; u != nil && r.hasRows() && s.Verdict == replay.Inconclusive && s.Unanswered {
+		w.field("more", 100, u.Next())
+	}
 	w.notes(r, o.Verbose)
 	w.unproved(r, o.Verbose)
 	if o.Verbose || s.Verdict == replay.Conforms { // an event that was not read may hide a fault
@@ -123,7 +127,7 @@ func headline(r *Report) string {
 		return joinClauses(gravest, outcome(r), r.worstOfState(), r.worstIncident(true)) + r.ofModule()
 	}
 	state := r.worstOfState()
-	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), r.coveredByRows(), outcome(r)) + r.ofModule()
+	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r), r.countOfUnseen()) + r.ofModule()
 }
 
 // ofModule adds what the built-in specification says, if it was asked.

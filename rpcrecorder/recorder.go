@@ -6,13 +6,14 @@
 //	ok := peer.Call(method, args, reply)
 //	rec.Call(me, to, args, reply)
 //
-// When the test ends, it fails if Raft does not allow what the servers said. The requests and replies are your own
+// [Recorder.State] adds the servers' states, which show much more. When the test ends, it fails if Raft does not allow what the servers said. The requests and replies are your own
 // structs: their fields are matched with Figure 2 of the paper in any spelling. See docs/recorders.md.
 package rpcrecorder
 
 import (
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"reflect"
 	"sync"
@@ -52,7 +53,11 @@ func NewWriter(w io.Writer, voters ...any) *Recorder {
 		}
 		line = appendName(line, voter.Interface())
 	}
-	r.write(append(line, "]}"...))
+	line = append(line, ']')
+	if reflect.ValueOf(list).Len() > 0 { // states are checked as a whole run, which needs the voters
+		line = append(line, `,"wholeRun":true`...)
+	}
+	r.write(append(line, '}'))
 	return r
 }
 
@@ -92,11 +97,29 @@ func beginLine(from, to, args any) []byte {
 	return appendValue(append(line, `,"request":`...), reflect.ValueOf(args), 0)
 }
 
-// Restart records that a server has started again from its disk. Call it before the new instance takes part. No rule
-// needs it, but the situations about restarts are counted only with it.
+// Restart records that a server has started again from its disk. Call it before the new instance takes part, and record
+// nothing of the old one after it. The next state of that server is the one that it has loaded.
 func (r *Recorder) Restart(server any) {
 	if r != nil {
 		r.write(append(appendName([]byte(`{"restart":`), server), '}'))
+	}
+}
+
+// Applied records that a server has applied a command, which must be the same on every server that applies that index.
+func (r *Recorder) Applied(server any, index uint64, command any) {
+	if r != nil {
+		line := fmt.Appendf(appendName([]byte(`{"server":`), server), `,"applied":{"index":%d,"entry":`, index)
+		r.write(append(appendValue(line, reflect.ValueOf(command), 0), "}}"...))
+	}
+}
+
+// State records the state of a server, with the keys role, term, votedFor, commitIndex, and either log or lastLogIndex and lastLogTerm.
+// Call it when the server starts and after every step, under its lock and before the step's messages can arrive. Never call it on a timer.
+func (r *Recorder) State(server any, state map[string]any) {
+	if r != nil {
+		line := map[string]any{"server": fmt.Sprint(server)}
+		maps.Copy(line, state)
+		r.write(appendValue(nil, reflect.ValueOf(line), 0))
 	}
 }
 

@@ -123,6 +123,12 @@ func (m *Machine) inOrder(s *server, n uint64) {
 	}
 }
 
+// mayHaveLoadedSnapshot reports whether a snapshot up to n would explain a state. No state shows one, and many programs leave their
+// commit index as it was when they load it.
+func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
+	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
+}
+
 // claimApplied checks the claim that s has applied everything up to n.
 func (m *Machine) claimApplied(s *server, n uint64) {
 	m.keepsApplied(s, n, ApplyInOrder, "shows lastApplied")
@@ -130,6 +136,8 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	case n <= s.commit.Lo.N:
 	case m.outlivedCommit(s, n):
 		s.commitBeforeRestart = n
+		m.decide(ApplyCommitted, Unknown)
+	case m.mayHaveLoadedSnapshot(s, n):
 		m.decide(ApplyCommitted, Unknown)
 	default:
 		m.restsOnCommit(s, n, ApplyCommitted)

@@ -221,11 +221,13 @@ func (m *Machine) followsLaterLeaders(s *server, n uint64, at Tip) {
 		if m.leaderOf(term) == Nil {
 			continue
 		}
-		if m.Lineage.Same(at, m.branch(term, n), n) == Fails {
+		truth := m.Lineage.Same(at, m.branch(term, n), n)
+		if truth == Fails {
 			m.reportUntoldCommit(s, at, term)
 			return
 		}
 		if !m.action.shows(HasTerm) || term <= s.term.Hi.N {
+			m.decide(FollowerCommitMatched, truth)
 			return
 		}
 	}
@@ -240,6 +242,15 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 		b.Allowed = "min(leaderCommit, index of the last entry that matches the leader's)"
 		m.finish(b, sprintf("shows commit index %d", at.Index), FieldCommit, FieldLastIndex)
 	}
+}
+
+// keptUnlessSeen judges a restart that has kept all that it is proven to owe. If it has lost something else, it may have
+// acknowledged that in a message without a line.
+func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
+	if hasLost && m.impliesMessages() {
+		return Unknown
+	}
+	return Holds
 }
 
 // keepsWonTerm puts the last term that s has led on its disk. Its voters have acted on that term, although no line shows

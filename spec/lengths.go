@@ -72,7 +72,7 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
 	if showsHighest && isKnown {
 		m.noteCommitIndex(s, a)
-	} else if isKnown && a.Kind == ClientRequest {
+	} else if isKnown {
 		m.datesEarlierCommit(s)
 	}
 	if showsHighest {
@@ -130,8 +130,8 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 	}
 }
 
-// datesEarlierCommit records a commit whose line had no term, once s appends an entry as leader. Terms never fall, so whatever lines are
-// missing, that commit is from the term of this entry or from an earlier one.
+// datesEarlierCommit records a commit whose line had no term, once a step of s has one. Terms never fall, so whatever lines are
+// missing, that commit is from the term of this step or from an earlier one.
 func (m *Machine) datesEarlierCommit(s *server) {
 	if commit := s.highestCommit; s.commitLacksTerm && commit.N > s.commitFromVotes {
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.term.Lo.N, Tip: Tip{Index: commit.N}, Index: commit.N})

@@ -68,7 +68,7 @@ func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
 
 // senderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
 func (m *Machine) senderHasWon(s, sender *server, msg *Message) {
-	if m.leaderOf(msg.Term) != Nil || !m.logs(conventions.Votes) {
+	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) {
 		return
 	}
 	var votes Set

@@ -27,7 +27,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		s.storedTermUnknown = true
 	}
 	if s.storedTermUnknown && term >= lo.N {
-		m.decide(RestartKeepsTerm, Holds)
+		m.decide(RestartKeepsTerm, m.keptUnlessSeen(term < s.disk.crashedIn))
 		m.keepsAskedTerm(s, term)
 		m.losesEntriesWithTerm(s, term)
 	}

@@ -65,6 +65,9 @@ func (m *Machine) claimVote(s *server, c *State) {
 			truth = Unknown
 		}
 	}
+	if r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N); truth != Fails && r != nil && m.impliesMessages() {
+		m.decide(UpToDate, m.upToDate(s, r).unless(true)) // no line shows the answer, so the vote is counted here
+	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
 		m.votes(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -44,6 +45,7 @@ type decoder struct {
 	firstConfig    uint64             // the hash of the entry that repeats the declared voters; 0 if there was none
 	shapes         map[shape]bool
 	spares         []spare
+	keysBeside     map[string]bool // that lines have had beside their calls
 
 	// The current line.
 	call    *spec.Call `state:"-"`
@@ -107,6 +109,8 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 		return d.unfinished(&l, a)
 	case l.initialises():
 		return d.initialise(&l)
+	case !l.request.IsObject() && names.IsState(object):
+		return d.state(&l, object, a)
 	case !l.request.IsObject():
 		d.lost = d.lost || l.to.Exists()
 		return adapters.Unrecognised, whyNoCall
@@ -140,6 +144,7 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 	l.readDelivery(d.call)
 	d.call.OmitsZeros = !d.writesZeros
 	d.call.RanksLeaders = d.request.named("voteleaderidnodeid") != nil
+	d.noteUnreadBeside(l.unread)
 	if d.unreported {
 		d.report(d.group)
 	}
@@ -160,7 +165,7 @@ func (d *decoder) classify(l *line) bool {
 	if c.Request.Type == unnamed || c.Request.Type == other || !hasTerm {
 		return false
 	}
-	c.GuessedKind = kindNamed(d.request.name) == unnamed && !d.hasKeysOf(c.Request.Type)
+	c.GuessedKind = !d.isNamedAsRequest(l) && !d.hasKeysOf(c.Request.Type)
 	if c.GuessedKind {
 		d.rememberKind(l, unnamed)
 	} else {
@@ -207,7 +212,10 @@ func (d *decoder) unknownCall(l *line) (verdict adapters.Verdict, why string) {
 func (d *decoder) ends(l *line) (from, to spec.ID) {
 	sender := l.from
 	for _, k := range []*key{candidateID, leaderID} {
-		if f := d.find(&d.request, k); !sender.Exists() && f.field != nil && d.call.Request.Type != unnamed {
+		if sender.Exists() || d.call.Request.Type == unnamed {
+			break
+		}
+		if f := d.find(&d.request, k); f.field != nil {
 			sender = f.value
 		}
 	}

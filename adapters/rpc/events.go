@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -15,6 +16,14 @@ import (
 // restart reads a line that says that a server has started again.
 func (d *decoder) restart(l *line, a *spec.Action) (verdict adapters.Verdict, why string) {
 	return d.happensTo(l, "restart", l.restart, &spec.Call{Restart: true}, a)
+}
+
+// state sets the state of a server aside for the adapter of plain JSON. If it is marked as a restart, that holds for the calls too.
+func (d *decoder) state(l *line, object gjson.Result, a *spec.Action) (verdict adapters.Verdict, why string) {
+	if l.restart = names.Restarted(object); l.restart.Exists() {
+		return d.restart(l, a)
+	}
+	return adapters.Ignored, names.WhyState
 }
 
 // crash reads a line that says that a server has ended by itself.

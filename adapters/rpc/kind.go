@@ -12,8 +12,8 @@ const (
 	other   = spec.TimeoutNow // the kind of every call that no rule is about
 )
 
-// kindNamed returns the request that a name in plain spelling stands for.
-func kindNamed(name string) spec.MessageType {
+// kindInName returns the request that a name in plain spelling stands for.
+func kindInName(name string) spec.MessageType {
 	switch {
 	case contains(name, "prevote", "precampaign", "preelect"), strings.HasPrefix(name, "poll"):
 		return spec.PreVoteRequest

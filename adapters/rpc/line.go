@@ -22,17 +22,19 @@ type line struct {
 	crash, stuck, unfinished gjson.Result
 	server, applied, config  gjson.Result
 
+	unread []string // the other keys
+
 	header, action bool // it has the key of a header, or that of a step in the native format
 }
 
-// split finds the values of a line. Other keys, such as a time, are the user's own.
+// split finds the values of a line.
 func split(object gjson.Result) (l line) {
 	for key, v := range object.ForEach {
 		switch plain(key.Str) {
 		case "from", "sender", "src":
-			l.from = v
+			l.takeEnd(&l.from, key.Str, v)
 		case "to", "receiver", "dst", "dest":
-			l.to = v
+			l.takeEnd(&l.to, key.Str, v)
 		case "request", "args", "req", "message":
 			l.request, l.requestKey = v, key.Str
 		case "body": // of an envelope in Maelstrom's protocol
@@ -72,7 +74,18 @@ func split(object gjson.Result) (l line) {
 			l.header = true
 		case "action":
 			l.action = true
+		default:
+			l.unread = append(l.unread, key.Str)
 		}
 	}
 	return l
+}
+
+// takeEnd takes a value for the sender or the receiver. An object beside a plain name is something else, such as that server's state.
+func (l *line) takeEnd(end *gjson.Result, key string, v gjson.Result) {
+	if end.Exists() && v.IsObject() {
+		l.unread = append(l.unread, key)
+		return
+	}
+	*end = v
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -262,3 +263,24 @@ func preVoteMarks(unread []spare) (others []string) {
 	}
 	return others
 }
+
+// noteUnreadBeside tells the group of the keys beside a call that were not read. A time or a label is the user's own.
+func (d *decoder) noteUnreadBeside(keys []string) {
+	const most = 8
+	g := d.group
+	for _, key := range keys {
+		if d.keysBeside[key] || len(d.keysBeside) == maxReadings {
+			continue
+		}
+		if key = strings.Clone(key); d.keysBeside == nil {
+			d.keysBeside = make(map[string]bool)
+		}
+		d.keysBeside[key] = true
+		isLabel := slices.Contains(labels, names.KeyOf(key)) || strings.HasPrefix(key, "_")
+		if !isLabel && len(g.UnreadBeside) < most {
+			g.UnreadBeside = append(g.UnreadBeside, key)
+		}
+	}
+}
+
+var labels = []names.Key{names.Time, names.Decoration, names.ID, names.Action}

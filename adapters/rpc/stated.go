@@ -55,10 +55,23 @@ func (s *structure) ownKind() string {
 func (d *decoder) nameKind(s *structure) {
 	for _, own := range [...]string{s.ownKind(), s.stated, s.name} {
 		if kind := d.kinds[own]; kind != "" {
-			s.name, s.stated = kind, kind
+			s.name, s.stated = kind+resultWords[agreement(own)], kind
 			return
 		}
 	}
+}
+
+// resultWords keep the result in a name such as "VoteDenied", when the header has replaced that name.
+var resultWords = [...]string{spec.Holds: "accepted", spec.Fails: "rejected"}
+
+// requestEndings are the words with which the name of a request ends. "AppendEntriesOk" and "ReplicateDone" have another one.
+var requestEndings = words("request req args arg rpc msg message params vote campaign entries entry append app replicate heartbeat snapshot snap")
+
+// isNamedAsRequest reports whether the name of the line's message proves that it is a request.
+func (d *decoder) isNamedAsRequest(l *line) bool {
+	name := strings.TrimSuffix(d.request.name, "proto")
+	endsName := func(word string) bool { return strings.HasSuffix(name, word) }
+	return kindNamed(name) != unnamed && (l.reply.Type != gjson.Null || slices.ContainsFunc(requestEndings, endsName))
 }
 
 // exchange names a request whose reply is a message of its own.

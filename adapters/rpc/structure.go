@@ -4,11 +4,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -60,11 +59,18 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 	keys := 0
 	for key, v := range object.ForEach {
 		keys++
-		f := field{name + plain(key.Str), path + key.Str, unwrapped(v)}
-		v = f.value
+		w := wordOf(key.Str)
+		f := field{w.plain, key.Str, v}
+		if path != "" {
+			f.name, f.path = name+f.name, path+f.path
+		}
+		if v.Type == gjson.JSON {
+			v = unwrapped(v)
+			f.value = v
+		}
 		namesKind := v.Type == gjson.String && isOneOf(f.name, kindKeys) && kindNamed(plain(v.Str)) != unnamed
 		switch {
-		case isBookkeeping(f.name[len(name):]):
+		case w.isBookkeeping:
 		case namesKind:
 			s.rename(plain(v.Str))
 			s.stated = s.name
@@ -155,45 +161,6 @@ func isOneOf(name string, names []string) bool { return slices.Contains(names, n
 // kindKeys are the keys under which a message may name its kind.
 var kindKeys = []string{"type", "kind", "msgtype", "messagetype", "mtype", "rpc", "method"}
 
-// plain returns a name in lower case, without separators, and with common abbreviations written one way.
-func plain(name string) string {
-	if known, ok := plainNames.Load(name); ok {
-		return known.(string)
-	}
-	simple := simplify(name)
-	if len(name) <= maxName && plainCount.Add(1) <= maxNames {
-		plainNames.Store(strings.Clone(name), strings.Clone(simple))
-	}
-	return simple
-}
-
-// plainNames caches [plain], because every line has the same keys.
-var (
-	plainNames sync.Map
-	plainCount atomic.Int64
-)
-
-// Limits of that cache, for traces whose keys never repeat.
-const (
-	maxName  = 64
-	maxNames = 4096
-)
-
-func simplify(name string) string {
-	lower := strings.Map(func(r rune) rune {
-		switch {
-		case 'a' <= r && r <= 'z', '0' <= r && r <= '9':
-			return r
-		case 'A' <= r && r <= 'Z':
-			return r - 'A' + 'a'
-		}
-		return -1
-	}, name)
-	return abbreviations.Replace(lower)
-}
-
-var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog", "curterm", "currentterm", "currterm", "currentterm")
-
 // spelled reports whether a field has a spelling. raft.tla and C++ put an m before each.
 func (f *field) spelled(spelling string) bool {
 	return f.name == spelling || len(f.name) == len(spelling)+1 && f.name[0] == 'm' && f.name[1:] == spelling
@@ -213,6 +180,10 @@ func whole(v gjson.Result) (n int64, ok bool) {
 	text := v.Raw
 	if v.Type == gjson.String {
 		text = v.Str
+	}
+	const alwaysFits = 18
+	if digits, length := jsonline.Digits(text); length == len(text) && 0 < length && length <= alwaysFits {
+		return int64(digits), true
 	}
 	if text == "18446744073709551615" {
 		return -1, true

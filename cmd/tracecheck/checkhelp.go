@@ -15,7 +15,7 @@ const checkDetails = `What you can pass, and the topic of the manual (tracecheck
   Kafka's metadata    log directories, dumps, or a running quorum at kraft://HOST     kraft
   server logs         also compressed, rotated, in archives or exported               inputs
   -                   stdin, also a log that is still being written                   live
-  traces              of your own Raft: its state, its RPCs, or a store of Maelstrom  recorders
+  traces              of your own Raft: its states, its RPCs, or Maelstrom's store    recorders
   data and status     data directories and snapshots, and what etcdctl prints         data
   histories           what clients were told, as Jepsen writes it or as JSON          histories
   etcd://HOST:PORT    a running cluster; also consul://, nomad:// and nats://         ask
@@ -47,4 +47,4 @@ others counts only with --strict.`
 const theThreeUses = `  tracecheck check trace.ndjson                 # validate a JSON trace
   tracecheck check /var/lib/kafka               # or Kafka's metadata log
   kubectl logs -f etcd-0 | tracecheck check -   # pipe a live log
-  tracecheck check -m rows.yaml test.log        # check your own Raft, by its log`
+  tracecheck check states.ndjson                # check your own Raft, by its states`

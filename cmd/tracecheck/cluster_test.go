@@ -26,7 +26,7 @@ func split(trace []byte) map[string][][]byte {
 		if gjson.GetBytes(line, "tracecheck").Exists() {
 			header = append(header, line)
 		}
-		for _, path := range []string{"node", "server", "event.nid", "msg.state.node_id"} {
+		for _, path := range []string{"node", "server", "restart", "event.nid", "msg.state.node_id"} {
 			node := gjson.GetBytes(line, path).String()
 			if node == "" {
 				continue

@@ -85,9 +85,16 @@ func newRoot(in *interrupt, stdout io.Writer) *cobra.Command {
 		Short: "Check the logs of distributed systems against their specification",
 		Long: `tracecheck validates what a Raft or Kafka cluster did against the formal specification.
 It reads JSON traces, Kafka's metadata log and server logs, from files or stdin. It
-shows the first illegal step, with the earlier lines that prove it.`,
+shows the first illegal step, with the earlier lines that prove it.
+
+To check your own Raft, write each server's state after every step, never on a timer:
+  {"tracecheck":1,"voters":["a","b","c"],"wholeRun":true}
+  {"server":"a","role":"candidate","term":1,"votedFor":"a","commitIndex":0,"log":[]}
+  {"restart":"a"}
+  {"server":"a","role":"follower","term":1,"votedFor":"a","commitIndex":0,"log":[]}`,
 		Example: theThreeUses + `
-  tracecheck mapping new test.log > rows.yaml   # draft the rows that say what its lines mean
+  tracecheck help recorders                     # hooks that write those, in five languages
+  tracecheck mapping new test.log > rows.yaml   # or draft rows for the log that it has
   tracecheck help start                         # read the first page of the manual`,
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true, SilenceUsage: true, DisableFlagsInUseLine: true,

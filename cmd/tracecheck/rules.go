@@ -95,10 +95,11 @@ func newExplain() *cobra.Command {
 		Short: "Explain a rule: what it demands, why, and what usually breaks it",
 		Example: `  tracecheck explain V01
   tracecheck explain election-safety
-  tracecheck explain figure-8    # a situation that a test should cause`,
+  tracecheck explain figure-8    # a situation that a test should cause
+  tracecheck explain false-ack   # a classic bug that a pass could not have shown`,
 		Args: oneArgument("the id or the name of a rule"),
 		RunE: func(c *cobra.Command, args []string) error {
-			if text := explainSituation(args[0]); text != "" {
+			if text := cmp.Or(explainBug(args[0]), explainSituation(args[0])); text != "" {
 				_, err := io.WriteString(c.OutOrStdout(), text)
 				return err
 			}
@@ -124,6 +125,26 @@ func explainSituation(name string) string {
 	}
 	s := all[i]
 	return labelled(name+", a situation that a test should cause", []part{{"what", s.What}, {"finds", s.Finds}, {"to cause", s.How}})
+}
+
+// explainBug is [explain] for a classic bug. It returns "" if none has that id.
+func explainBug(id string) string {
+	for _, b := range replay.Bugs() {
+		if b.ID != id {
+			continue
+		}
+		var rules []string
+		for _, r := range b.Rules {
+			rules = append(rules, r.ID+" "+r.Name+": "+r.Statement)
+		}
+		return labelled(id+", a classic bug", []part{
+			{"what", "the server " + b.Does},
+			{"found by", strings.Join(rules, "; ")},
+			{"needs", "a recording that shows " + strings.Join(b.Needs(), "; ")},
+			{"unseen", "a pass lists it if the recording lacks one of those, or if it leaves the rule undecided at some step, which -v counts as assumed"},
+		})
+	}
+	return ""
 }
 
 // labelled sets some parts below a heading.

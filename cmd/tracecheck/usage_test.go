@@ -48,7 +48,7 @@ func TestHintsNameTopics(t *testing.T) {
 	for _, topic := range manual.Topics() {
 		out, _, code := tracecheck(t, "help", topic)
 		require.Zero(t, code)
-		require.Regexp(t, `(?m)^(# |\{)`, out, topic)
+		require.Regexp(t, `(?m)^(# |\{)|for tracecheck\. `, out, "%s is a page, a schema or a hook", topic)
 		require.NotRegexp(t, `\]\([\w./-]+\.md|<!--`, out, topic)
 		texts = append(texts, out)
 	}

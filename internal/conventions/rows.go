@@ -1,27 +1,6 @@
 package conventions
 
-// Topics is a set of things that a row of a mapping shows.
-type Topics uint16
-
-// The topics. Saved states hold their bits, so a new one comes last.
-const (
-	OfCampaigns Topics = 1 << iota // the start of an election
-	OfWins                         // its end
-	OfLeaders                      // who leads a term, on any line
-	OfVotes                        // a granted vote, at either end
-	OfOffers                       // the log with which a candidate stands
-	OfRestarts
-	OfCopies // what a follower stores
-	OfAcks   // the acknowledgements that a leader gets
-	OfCommits
-	OfCommands // the commands that are applied
-	OfSnapshots
-)
-
-// Has reports whether the set has any of some topics.
-func (t Topics) Has(some Topics) bool { return t&some != 0 }
-
-// Rows says how the rows of a mapping have fitted a trace.
+// Rows says how the rows of a mapping have matched a trace.
 type Rows struct {
 	List []Row // in the order of the mapping
 
@@ -65,17 +44,6 @@ type Crash struct {
 type Row struct {
 	Step   string // its name
 	Line   int    // in the mapping file
-	Shows  Topics
 	Remark string // what is not checked of its holes, as a whole clause; usually empty
 	Fitted bool   // by some line
-}
-
-// Shown returns the topics of all rows, and those of the rows that some line has fitted.
-func (r *Rows) Shown() (stated, fitted Topics) {
-	for _, row := range r.List {
-		if stated |= row.Shows; row.Fitted {
-			fitted |= row.Shows
-		}
-	}
-	return stated, fitted
 }

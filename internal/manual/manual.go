@@ -16,10 +16,14 @@ var Pages fs.FS
 // Index is the topic of the page that lists the others.
 const Index = "manual"
 
-func files() []string {
-	top, _ := fs.Glob(Pages, "*.*") // the patterns are valid
-	below, _ := fs.Glob(Pages, "*/*.md")
-	return append(top, below...)
+func files() (all []string) {
+	_ = fs.WalkDir(Pages, ".", func(file string, entry fs.DirEntry, _ error) error { // they are embedded
+		if !entry.IsDir() {
+			all = append(all, file)
+		}
+		return nil
+	})
+	return all
 }
 
 func topicOf(file string) string {

@@ -42,6 +42,7 @@ type server struct {
 	inherited      uint64 // the highest commit index in the cluster when it last became leader
 	advancedIn     uint64 // the last term in which it has advanced its commit index as leader
 	hasStopped     bool   // and no line has shown it start again
+	restartsNext   bool   // a line among the calls says that its next state is the first after a restart
 	skipped        string // the title of the last event that it has logged as leader, and that was no step
 
 	voted uint64 // the last term in which it has voted
@@ -86,7 +87,8 @@ func (d *decoder) suppose(c conventions.Convention, holds bool) {
 
 // declare reads the optional header line of a trace, in which the user can promise that no line is missing.
 func (d *decoder) declare(header gjson.Result) {
-	d.strict = header.Get("tracecheck").Exists()
+	isOurs, isOfKafka := header.Get("tracecheck").Exists(), namesKRaft(header)
+	d.strict, d.besideCalls = isOurs && isOfKafka, isOurs && !isOfKafka
 	d.wholeRun = d.wholeRun || header.Get("wholeRun").Bool()
 	d.complete = d.complete || header.Get("complete").Bool()
 	d.refuseUnread()

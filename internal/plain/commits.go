@@ -3,6 +3,7 @@ package plain
 import (
 	"fmt"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
@@ -46,10 +47,15 @@ func (d *decoder) commits(c spec.State) {
 	}
 }
 
+// indexInText matches an index within a string, as in "Entry { index: 8, … }".
+var indexInText = lazy.MustCompile(`(?i)(?:index|idx)\W{1,4}\d`)
+
 // askIndex asks for the index of a step if the line may have it, and reports whether it did. Otherwise nothing on it could break a rule.
 func (d *decoder) askIndex(key string) bool {
 	l := d.l
-	mayHaveIndex := l.hidesNumber || l.hasCommand() || l.isStated() || d.c.WholeRun
+	mayBeInLine := l.hidesNumber || l.hasCommand() || l.mayBeData != nil || indexInText().Match(d.rec.Data)
+	mayHaveIndex := mayBeInLine || l.isStated() || d.c.WholeRun
+	d.lacksIndex = true
 	if mayHaveIndex {
 		d.ask(l.title, fmt.Sprintf("the event %q shows no index. If it has none, map it to ignore. If a key has it", l.title),
 			fmt.Sprintf(`keys: {%q: %s}`, keyInEvent("ITS KEY", l.title), key))

@@ -27,11 +27,13 @@ type decoder struct {
 	voters   []string // as a line has listed them; nil if none has
 	wholeRun bool     // a header says so
 	complete bool     // likewise
-	strict   bool     // the trace has our header, so an unknown key is a mistake
+	strict   bool     // the trace has our header for KRaft, so an unknown key is a mistake
 	member   bool     // this file is the log of one server, and the others have files of their own
 	joint    *decoder // reads the lines of all those files; nil if this decoder reads its lines itself
 
-	writers  writers
+	writers     writers
+	besideCalls bool // the trace may have calls between its states; see calls.go
+
 	uses     map[string]*use // by the title of an event
 	counter  counter
 	contents contents
@@ -54,6 +56,8 @@ type current struct {
 	c       *cluster
 	s       *server
 	guesses []conventions.Guess // on which the next step rests
+
+	lacksIndex bool // its step needs an index, and none was read
 
 	judged spec.StateFields // the variables that its steps have had, or that a habit explains
 
@@ -84,6 +88,7 @@ func (d *decoder) readTick() {
 var (
 	header        = adapters.Outcome{Verdict: adapters.Ignored, Why: "header"}
 	noStep        = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a step of a server"}
+	withoutIndex  = adapters.Outcome{Verdict: adapters.Ignored, Why: "a step without its index"}
 	notOfRaft     = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
 	notUnderstood = adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not understood"} // it counts as a lost line
 )
@@ -146,6 +151,9 @@ func (d *decoder) line() adapters.Outcome {
 			return header
 		}
 	}
+	if out, isAside := d.setsCallAside(); isAside {
+		return out
+	}
 	if l.event.Step == names.Ignore && l.isStated() {
 		return noStep
 	}
@@ -196,7 +204,7 @@ func (d *decoder) steps(name string) adapters.Outcome {
 		d.guess(d.eventIs(l.event))
 	}
 	first := d.last
-	d.judged = 0
+	d.judged, d.lacksIndex = 0, false
 	d.learnNumbering()
 	d.beginElections()
 	d.followObserverRole()
@@ -217,6 +225,9 @@ func (d *decoder) steps(name string) adapters.Outcome {
 		d.keepOwnVote(lastVote)
 		d.keepOwnLog()
 		d.keepLeadership(hasFollowed)
+	}
+	if d.last == first && d.lacksIndex {
+		return withoutIndex
 	}
 	if d.last == first { // the line was understood, and has changed nothing
 		d.guesses = nil

@@ -43,7 +43,22 @@ func (d *decoder) entryOn(l *line, usual *form) (e spec.Entry) {
 // list reads the entries under a key: objects, terms, or pairs of a term and a command. It reuses its result.
 func (d *decoder) list(k names.Key) []spec.Entry {
 	d.entries = d.entries[:0]
-	for _, item := range gjson.Parse(d.l.text(k)).ForEach {
+	return d.addToList(d.l.text(k), k)
+}
+
+// wholeLog is [decoder.list] for the log. If that begins at 1, and has only grown since the server's last line, it reads just the new entries.
+func (d *decoder) wholeLog(text string, base uint64) []spec.Entry {
+	s := d.s
+	rest, hasGrown := strings.CutPrefix(text, strings.TrimSuffix(s.logText, "]"))
+	if rest, hasMore := strings.CutPrefix(rest, ","); hasGrown && hasMore && base == 0 && len(s.log) > 0 && s.log[0].Index == 1 {
+		d.entries = append(d.entries[:0], s.log...)
+		return d.addToList("["+rest, names.Log)
+	}
+	return d.list(names.Log)
+}
+
+func (d *decoder) addToList(text string, k names.Key) []spec.Entry {
+	for _, item := range gjson.Parse(text).ForEach {
 		e, isDummy := d.item(item, k)
 		if !isDummy || k != names.Log {
 			d.entries = append(d.entries, e)
@@ -113,7 +128,7 @@ func (d *decoder) readLog(c *spec.State) (changed []spec.Entry) {
 		return nil
 	}
 	if text != s.logText || base > 0 {
-		log := d.list(names.Log)
+		log := d.wholeLog(text, base)
 		if base > 0 && len(log) > 0 && log[0].Index == 0 { // it may keep some entries of its snapshot
 			d.guessLogAfterSnapshot()
 		}

@@ -58,9 +58,9 @@ func (d *decoder) noteReading() {
 	}
 }
 
-// refuseUnread reports the unknown keys of a line, if the trace has a "tracecheck" header.
+// refuseUnread reports the unknown keys of a line, if the trace has our header. Only the state of a Raft may have further ones.
 func (d *decoder) refuseUnread() {
-	if !d.strict {
+	if isEvent := d.l.title != "" && !d.l.isState(); !d.strict && !(d.besideCalls && isEvent) {
 		return
 	}
 	for _, path := range d.l.unread {

@@ -30,18 +30,25 @@ var unmapped = sync.OnceValue(Mapping{}.format)
 
 // sniff looks for a step of Raft with its term, or for the state of a server.
 func sniff(lines [][]byte) (score int) {
+	hasHeader := false
 	for _, text := range lines {
 		if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || !jsonline.IsValid(text) {
 			continue
 		}
 		object := gjson.ParseBytes(text)
+		isHeader := object.Get("tracecheck").Exists()
 		switch {
-		case object.Get("tracecheck").Exists():
-			return scoreOfHeader(object)
-		case isNative(object):
+		case isHeader && namesKRaft(object):
+			return areEvents
+		case isHeader:
+			hasHeader = true
+		case isNative(object), hasHeader && object.Get("action").Exists():
 			return 0
+		case !hasHeader:
+			score = max(score, scoreOf(object))
+		case !names.IsOfCalls(object) && scoreOf(object) > 0: // the header is also that of the native format and of RPCs
+			score = areEvents
 		}
-		score = max(score, scoreOf(object))
 	}
 	return score
 }
@@ -57,12 +64,9 @@ func MayBeEvents(lines [][]byte) bool {
 	return !slices.ContainsFunc(lines, isOurs) && slices.ContainsFunc(lines, isStep)
 }
 
-// scoreOfHeader leaves a trace with our header to the native adapter, unless it has Kafka's words.
-func scoreOfHeader(header gjson.Result) int {
-	if header.Get("profile").Str == "kraft" || header.Get("profile.name").Str == "kraft" {
-		return areEvents
-	}
-	return 0
+// namesKRaft reports whether a header announces Kafka's words.
+func namesKRaft(header gjson.Result) bool {
+	return header.Get("profile").Str == "kraft" || header.Get("profile.name").Str == "kraft"
 }
 
 func scoreOf(object gjson.Result) (score int) {

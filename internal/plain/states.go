@@ -300,7 +300,9 @@ func (d *decoder) observe(c spec.State) {
 func (d *decoder) observeState(c spec.State) {
 	l := d.l
 	forgotCommit := has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
-	if forgotCommit && c.Role == spec.Follower {
+	d.c.OfStates = true
+	if d.s.restartsNext || forgotCommit && c.Role == spec.Follower {
+		d.c.GuessedRestart = d.c.GuessedRestart || !d.s.restartsNext
 		d.restart(c)
 		return
 	}
@@ -310,9 +312,12 @@ func (d *decoder) observeState(c spec.State) {
 	if !l.has(names.Log) && !has(c, spec.HasLastIndex) {
 		d.suppose(conventions.FollowerLogs, false)
 	}
-	a := d.step(spec.Observe, c)
-	if c.VotedFor != spec.Nil {
-		a.Flags |= spec.Durable
+	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))
+	d.step(spec.Observe, c)
+	if isNewVote { // a vote that is logged counts as stored. The entries beside it need not be
+		stored := d.add(spec.Observe)
+		stored.Flags = spec.Durable
+		stored.After = spec.State{Has: c.Has & (spec.HasTerm | spec.HasVote), CurrentTerm: c.CurrentTerm, VotedFor: c.VotedFor}
 	}
 }
 

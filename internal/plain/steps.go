@@ -168,7 +168,7 @@ func (d *decoder) restart(c spec.State) {
 	}
 	d.step(spec.Restart, c)
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
-	s.hasStopped, s.inherited = false, 0
+	s.hasStopped, s.restartsNext, s.inherited = false, false, 0
 	if mayBeOfProgram {
 		d.doubtKey(l.first(names.NewCommit, names.Commit))
 		d.step(spec.Observe, shown)

@@ -73,7 +73,7 @@ func (t *translation) showsLog() {
 	if len(log) > 0 && log[0].Term == 0 && t.table.entry.holes().has(entryTerm) {
 		log = log[1:] // many programs keep a dummy before the first entry
 	}
-	if !t.table.shows.Has(conventions.OfSnapshots) {
+	if !t.table.shows.has(ofSnapshots) {
 		number(log, 1)
 	}
 	if len(log) > 0 && log[0].Index != 0 {

@@ -33,7 +33,7 @@ type Table struct {
 	stated         conventions.Value
 
 	paths paths // the keys that the rows and every look at
-	shows conventions.Topics
+	shows topics
 
 	// onlyVotesName: no row but those of granted votes has {server}. So each file is the log of one server, which may also log
 	// the votes of others.
@@ -187,7 +187,7 @@ func describe(needs holes) string {
 // checkLengths refuses to take the length of a log for an index, if a snapshot may have replaced the beginning of that log.
 func (t *Table) checkLengths() error {
 	for _, r := range t.rows {
-		if t.shows.Has(conventions.OfSnapshots) && t.holesOf(r).has(logLength) {
+		if t.shows.has(ofSnapshots) && t.holesOf(r).has(logLength) {
 			return adapters.Scalar{Line: r.line}.Errorf("after a Snapshot, {logLength} is no index; write * for it, or {ownLastIndex} for a value that is one")
 		}
 	}

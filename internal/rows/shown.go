@@ -10,10 +10,26 @@ import (
 
 // What a program logs follows from its rows. This file derives that, before any line is read.
 
+// topics is a set of steps that have lines, so that the rules may count on them in a whole run. What a pass has checked does not follow from it.
+type topics uint16
+
+// Saved states hold these bits.
+const (
+	ofCampaigns topics = 1 << 0 // the start of an election
+	ofWins      topics = 1 << 1 // its end
+	ofVotes     topics = 1 << 3 // a granted vote with its term, at either end
+	ofRestarts  topics = 1 << 5
+	ofCopies    topics = 1 << 6 // what a follower stores
+	ofAcks      topics = 1 << 7 // the acknowledgements that a leader gets
+	ofSnapshots topics = 1 << 10
+)
+
+func (t topics) has(some topics) bool { return t&some != 0 }
+
 // topicsOf returns what the lines of a row show.
-func (t *Table) topicsOf(r *row) conventions.Topics {
+func (t *Table) topicsOf(r *row) topics {
 	filled, shows := t.holesOf(r), r.shows
-	add := func(topic conventions.Topics, holds bool) {
+	add := func(topic topics, holds bool) {
 		if holds {
 			shows |= topic
 		}
@@ -24,21 +40,14 @@ func (t *Table) topicsOf(r *row) conventions.Topics {
 	isVote, isReplication := r.request == spec.RequestVoteRequest, r.request == spec.AppendEntriesRequest
 	isWhole := filled.hasAny(ofPeer) && filled.hasAny(ofTerms)
 	mayAgree := r.result == spec.Holds || r.result == spec.Unknown && filled.hasAny(ofResult|setOf(matchIndex))
-	showsLeader := r.role == spec.Leader || filled.has(role) || isReplication && r.place == requestSent
-	showsEnd := filled.hasAny(setOf(ownLastIndex, logLength, wholeLog, candidateLastIndex))
-	stands := r.kind == spec.Timeout || r.kind == spec.BecomeLeader || isVote
 	writes := r.name == "Append" && filled.hasAny(setOf(index, entries, ownLastIndex, logLength, wholeLog))
 	follows := r.place == requestHandled || r.place == answerSent
-	answersVote := isVote && r.place != requestSent && mayAgree && filled.hasAny(ofPeer)
+	answersVote := isVote && r.place != requestSent && mayAgree && isWhole
 	acceptsEntries := isReplication && follows && isWhole && mayAgree
 
-	add(conventions.OfLeaders, showsLeader && filled.hasAny(ofTerms) || filled.has(leaderID) && isWhole)
-	add(conventions.OfVotes, answersVote || r.kind != spec.Restart && filled.has(votedFor))
-	add(conventions.OfOffers, stands && showsEnd)
-	add(conventions.OfCopies, writes || acceptsEntries)
-	add(conventions.OfAcks, isReplication && r.place == answerReceived && isWhole && r.result != spec.Fails)
-	add(conventions.OfCommits, r.kind == spec.AdvanceCommitIndex || r.kind == spec.Apply || filled.hasAny(setOf(commitIndex, leaderCommit)))
-	add(conventions.OfCommands, r.kind == spec.Apply && filled.hasAny(setOf(command, entryTerm)))
+	add(ofVotes, answersVote || r.kind != spec.Restart && filled.has(votedFor))
+	add(ofCopies, writes || acceptsEntries)
+	add(ofAcks, isReplication && r.place == answerReceived && isWhole && r.result != spec.Fails)
 	return shows
 }
 
@@ -61,7 +70,7 @@ func (t *Table) remarkOn(r *row) string {
 func (t *Table) unfitted() *conventions.Rows {
 	all := &conventions.Rows{Earlier: make(map[uint32]uint32), IsDraft: t.isDraft, CountsFromZero: t.countsFromZero}
 	for _, r := range t.rows {
-		all.List = append(all.List, conventions.Row{Step: r.name, Line: r.line, Shows: t.topicsOf(r), Remark: t.remarkOn(r)})
+		all.List = append(all.List, conventions.Row{Step: r.name, Line: r.line, Remark: t.remarkOn(r)})
 	}
 	return all
 }
@@ -73,17 +82,17 @@ func (t *Table) conventions() conventions.Value {
 		all = all.Stating(c, holds)
 	}
 	return all.
-		Stating(conventions.Restarts, t.shows.Has(conventions.OfRestarts)).
-		Stating(conventions.Votes, t.shows.Has(conventions.OfVotes)).
-		Stating(conventions.FollowerLogs, t.shows.Has(conventions.OfCopies)).
-		Stating(conventions.Acks, t.shows.Has(conventions.OfAcks)).
+		Stating(conventions.Restarts, t.shows.has(ofRestarts)).
+		Stating(conventions.Votes, t.shows.has(ofVotes)).
+		Stating(conventions.FollowerLogs, t.shows.has(ofCopies)).
+		Stating(conventions.Acks, t.shows.has(ofAcks)).
 		Stating(conventions.AppliesEveryEntry, false) // a no-op is seldom applied, and one line may stand for several entries
 }
 
 // Facts returns what the rows show of a trace, of which any line may be missing.
 func (t *Table) Facts() spec.Facts {
 	facts := spec.ShowsTerm | spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsContents | spec.ShowsCommit | spec.ShowsConfig
-	if t.shows.Has(conventions.OfCampaigns) && t.shows.Has(conventions.OfWins) {
+	if t.shows.has(ofCampaigns) && t.shows.has(ofWins) {
 		facts |= spec.ShowsRole
 	}
 	return facts
@@ -92,10 +101,10 @@ func (t *Table) Facts() spec.Facts {
 // factsOfWholeRun returns what they show if every step has a line. That is no more than before, unless they show the votes.
 func (t *Table) factsOfWholeRun() spec.Facts {
 	facts := t.Facts()
-	if !t.shows.Has(conventions.OfVotes) {
+	if !t.shows.has(ofVotes) {
 		return facts
 	}
-	if t.shows.Has(conventions.OfRestarts) {
+	if t.shows.has(ofRestarts) {
 		facts |= spec.ShowsRestart
 	}
 	return facts | spec.ShowsVote | spec.ShowsApply | spec.ShowsReceives | spec.ShowsClientAcks

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -19,7 +18,7 @@ type step struct {
 	role  spec.Role // that the server has after it; unknown if the step does not say
 	reads holes     // beside those of the server's state
 	needs holes     // without one of these it can check nothing; empty if the step alone says something
-	shows conventions.Topics
+	shows topics
 
 	// For a message.
 	request spec.MessageType
@@ -67,13 +66,13 @@ var localSteps = map[string]step{
 	"ChangeRole": {act: (*translation).observes, reads: ofLeader, needs: setOf(role)},
 	"UpdateTerm": {act: (*translation).observes, reads: ofLeader, needs: anyValue},
 
-	"Restart": {act: (*translation).changes, kind: spec.Restart, shows: conventions.OfRestarts},
-	"Recover": {act: (*translation).recovers, kind: spec.Restart, shows: conventions.OfRestarts},
+	"Restart": {act: (*translation).changes, kind: spec.Restart, shows: ofRestarts},
+	"Recover": {act: (*translation).recovers, kind: spec.Restart, shows: ofRestarts},
 	"Stop":    {act: (*translation).changes, kind: spec.Stop},
 
-	"Timeout":            {act: (*translation).campaigns, kind: spec.Timeout, role: spec.Candidate, reads: ofOffer, shows: conventions.OfCampaigns},
+	"Timeout":            {act: (*translation).campaigns, kind: spec.Timeout, role: spec.Candidate, reads: ofOffer, shows: ofCampaigns},
 	"BecomePreCandidate": {act: (*translation).campaigns, kind: spec.BecomePreCandidate, reads: ofOffer},
-	"BecomeLeader":       {act: (*translation).changes, kind: spec.BecomeLeader, role: spec.Leader, shows: conventions.OfWins},
+	"BecomeLeader":       {act: (*translation).changes, kind: spec.BecomeLeader, role: spec.Leader, shows: ofWins},
 	"BecomeFollower":     {act: (*translation).observes, kind: spec.BecomeFollower, role: spec.Follower, reads: ofLeader},
 	"Resign":             {act: (*translation).observes, kind: spec.BecomeFollower, role: spec.Follower, reads: ofLeader},
 
@@ -84,7 +83,7 @@ var localSteps = map[string]step{
 	"Apply":              {act: (*translation).applies, kind: spec.Apply, reads: ofEntry, needs: setOf(index, lastApplied)},
 	"Acknowledge":        {act: (*translation).refersToEntry, kind: spec.Acknowledge, reads: setOf(index, entryTerm), needs: setOf(index)},
 	"Read":               {act: (*translation).refersToEntry, kind: spec.Read, reads: setOf(index), needs: setOf(index)},
-	"Snapshot":           {act: (*translation).refersToEntry, kind: spec.TakeSnapshot, reads: setOf(index, entryTerm), shows: conventions.OfSnapshots},
+	"Snapshot":           {act: (*translation).refersToEntry, kind: spec.TakeSnapshot, reads: setOf(index, entryTerm), shows: ofSnapshots},
 
 	"ChangeConfiguration": {act: (*translation).reconfigures},
 }

@@ -34,7 +34,7 @@ func judge(path string, log func(...any)) (short bool, err error) {
 		understood = understood && note.Topic != "keys"
 		log(note.Text)
 	}
-	if r.Adapter == "rpc" && r.ExitCode() == 0 {
+	if (r.Adapter == "rpc" || r.Adapter == "json") && r.ExitCode() == 0 {
 		var covered strings.Builder
 		_ = report.Covered(&covered, r) // a Builder has no errors
 		log("the calls of this test conform to Raft\n" + strings.TrimSuffix(covered.String(), "\n"))

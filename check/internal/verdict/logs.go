@@ -117,6 +117,9 @@ func omissions(r *report.Report, readErr error) (left assume.Omissions) {
 	if slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }) {
 		left.Add(assume.Unchecked, "some lines are known to be missing")
 	}
+	if slices.ContainsFunc(r.Lines.Reasons, IsForOtherWay) {
+		left = append(left, otherWayUnchecked)
+	}
 	if r.FewSteps() {
 		left.Add(assume.Unchecked, "most lines are no steps of the specification")
 	}

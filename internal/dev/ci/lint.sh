@@ -71,3 +71,12 @@ if [ ${#javascript[@]} -gt 0 ]; then
   # The scripts of the page share one scope, so tsc reads them all.
   about_new . tsc --noEmit --allowJs --checkJs --target es2023 --lib es2023,dom,dom.iterable --pretty false report/html/*.js
 fi
+
+mapfile -t typescript < <(new '\.ts$')
+if [ ${#typescript[@]} -gt 0 ]; then
+  echo "tsc, eslint: TypeScript"
+  modules=$root/internal/dev/ci/lint/node_modules
+  [ -d "$modules" ] || npm ci --silent --prefix internal/dev/ci/lint
+  "$modules/.bin/tsc" --strict --target es2023 --module preserve --typeRoots "$modules/@types" --types node --outDir "$tools/compiled" "${typescript[@]}"
+  "$modules/.bin/eslint" --config internal/dev/ci/lint/eslint.config.mjs "$tools/compiled"
+fi

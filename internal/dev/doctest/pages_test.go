@@ -105,23 +105,8 @@ func TestCountOfBugs(t *testing.T) {
 	page := prose(t, root+"/docs/bugs.md")
 	for _, want := range []string{
 		fmt.Sprintf("%d of the %d are reported, %d of them without a history", reported, len(lists), withoutHistory),
-		fmt.Sprintf("any of the %d runs with a fix", len(fixed)),
+		fmt.Sprintf("Of the %d runs with a fix", len(fixed)),
 	} {
 		assert.True(t, strings.Contains(page, want), "docs/bugs.md must say %q", want)
 	}
-}
-
-// TestCountOfFaults: the sum in docs/bugs.md is that of the column "RPCs alone", which the tests of internal/dev/mutate write.
-func TestCountOfFaults(t *testing.T) {
-	page := prose(t, root+"/docs/bugs.md")
-	table := strings.Split(prose(t, root+"/internal/dev/mutate/README.md"), "<!-- score -->")[1]
-	rows := regexp.MustCompile(`(?m)^\| F\d+ .* (\d+) \|$`).FindAllStringSubmatch(table, -1)
-	found := 0
-	for _, row := range rows {
-		if row[1] != "0" {
-			found++
-		}
-	}
-	want := fmt.Sprintf("%d of the %d bugs", found, len(rows))
-	assert.True(t, strings.Contains(page, want), "docs/bugs.md must say %q", want)
 }

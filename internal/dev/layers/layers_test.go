@@ -68,7 +68,7 @@ var may = map[string][]string{
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
 	"report":      {"huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
-	"check":       {"plain", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
+	"check":       {"plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual

@@ -152,6 +152,8 @@ func TestServerThatLogsLittle(t *testing.T) {
 			{key: "Apply", "server": "n2", "index": 1, "command": "y"},
 		})
 		assert.Equal(t, replay.Violation, one.Verdict, key)
-		assert.Equal(t, replay.Violation, several.Verdict, key)
+		assert.Equal(t, replay.Inconclusive, several.Verdict, "%s: no line links the two files", key)
+		require.Len(t, several.Findings, 1, key)
+		assert.Equal(t, "I05", several.Findings[0].Rule.ID, key)
 	}
 }

@@ -18,6 +18,8 @@ const programs = "../../../samples/json/programs/"
 // openRuns are the runs whose first answer is inconclusive, with the finding or the doubt that it must show.
 var openRuns = map[string]string{
 	"justin0u0-raft/bad-commit-no-quorum": "this breaks C01",
+	"raft-consensus/bad-forgets-term":     "P02",
+	"sumimakito-raft/bad-own-two-leaders": "I01", // only their names suggest that its files are of one cluster
 	"leifdb/bad-votes-twice":              "I01",
 }
 

@@ -103,7 +103,7 @@ func verdictOf(t *testing.T, td *datadriven.TestData, m *mapping.Mapping, logs [
 	}
 	for _, note := range r.Summary.Notes {
 		if td.HasArg("notes") {
-			fmt.Fprintf(&out, "%s: %s\n", note.Topic, note.Text)
+			fmt.Fprintf(&out, "%s: %s\n", note.Topic, strings.ReplaceAll(note.Text, dir+string(filepath.Separator), ""))
 		}
 	}
 	return out.String()

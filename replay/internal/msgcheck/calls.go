@@ -234,10 +234,7 @@ func (w *Checker) answersLeader(asked *sent, reply *spec.Message) {
 		most = max(most, w.believed(t, request.To, int64(reply.Match), asked.at == w.at.ref))
 		least = min(least, int64(reply.Match))
 	}
-	knewCommitted := int64(none)
-	if request.Has&spec.MsgCommit != 0 {
-		knewCommitted = w.counting.committed(int64(request.Commit))
-	}
+	knewCommitted := w.announcedIn(request)
 	if most == everything && reply.Has&spec.MsgMatch != 0 { // the leader may count more, but this much is certain
 		w.mayAcknowledge(t, request.To, int64(reply.Match), knewCommitted, true)
 	}

@@ -18,6 +18,7 @@ type claim struct {
 	offer     offer         // voted, campaigned: the candidate's log
 	commit    *commit       // committed
 	loop      *snapshotLoop // loading
+	index     int64         // accepted: up to where
 }
 
 type kind uint8
@@ -29,6 +30,7 @@ const (
 	replicated             // the leader's log agrees with those of earlier leaders
 	committed              // a majority has the entry
 	loading                // a follower rejects entries only until it has loaded its snapshot
+	accepted               // a follower has the entry before those that it accepts
 )
 
 // claim adds a claim of the current line.
@@ -94,5 +96,7 @@ func (w *Checker) judge(c *claim) {
 		w.committedByMajority(c)
 	case loading:
 		w.leavesLoop(c)
+	case accepted:
+		w.atLine(c.at, func() { w.judgeBasis(c.term, c.server, c.index, true) })
 	}
 }

@@ -29,6 +29,10 @@ type commit struct {
 	leader           spec.ID
 	acknowledgements []acknowledgement // of each follower, the highest that may have come before the announcement
 	unfounded        []acknowledgement // the replies that had named the index although it was not sent
+
+	// sent has, by follower, the highest index in the requests that did not announce the commit yet. Only their replies can be
+	// its reason. It is nil unless the lines are calls.
+	sent map[spec.ID]int64
 }
 
 type acknowledgement struct {
@@ -83,8 +87,14 @@ func (w *Checker) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted
 
 // supportUnproven adds an acknowledgement to the commits that lack a majority, because its line may be late. But a
 // request that announces a commit was built after it, so its reply is not the reason.
-func (t *term) supportUnproven(a acknowledgement, knewCommitted int64, read bool) {
+func (t *term) supportUnproven(reply acknowledgement, knewCommitted int64, read bool) {
 	for _, k := range t.unproven {
+		a := reply
+		if end, isSent := k.sent[a.follower]; isSent { // a reply may not say which request it answers
+			a.index = min(a.index, end)
+		} else if k.sent != nil {
+			continue
+		}
 		if knewCommitted < k.index && a.index != none {
 			k.add(a)
 			if read && a.index >= k.needed {
@@ -92,6 +102,23 @@ func (t *term) supportUnproven(a acknowledgement, knewCommitted int64, read bool
 			}
 		}
 	}
+}
+
+// noteSentBefore takes a request that reaches up to an index, for the commits that it does not announce yet.
+func (w *Checker) noteSentBefore(t *term, request *spec.Message, end int64) {
+	for _, k := range t.unproven {
+		if k.sent != nil && w.announcedIn(request) < k.index {
+			k.sent[request.To] = max(k.sent[request.To], w.asCounted(end))
+		}
+	}
+}
+
+// announcedIn returns the leaderCommit of a request, or none.
+func (w *Checker) announcedIn(request *spec.Message) int64 {
+	if request.Has&spec.MsgCommit == 0 {
+		return none
+	}
+	return w.counting.committed(int64(request.Commit))
 }
 
 // acknowledgesBlank notes a reply whose extent depends on keys that are left out, as the entries of a heartbeat are. If the
@@ -124,10 +151,7 @@ func (w *Checker) acknowledges(t *term, follower spec.ID, index int64) {
 
 // announces takes the commit index in a leader's request. A snapshot is committed, too.
 func (w *Checker) announces(t *term, m *spec.Message) {
-	index := int64(none)
-	if m.Has&spec.MsgCommit != 0 {
-		index = w.counting.committed(int64(m.Commit))
-	}
+	index := w.announcedIn(m)
 	if m.Type == spec.InstallSnapshotRequest && m.Has&spec.MsgLogIndex != 0 && m.LogTerm != 0 {
 		index = max(index, int64(m.LogIndex))
 	}
@@ -168,8 +192,22 @@ func (w *Checker) announces(t *term, m *spec.Message) {
 			}
 		}
 		t.unproven = append(t.unproven, k)
+		if isCall := w.at.text != nil; isCall {
+			k.sent = w.sentSoFar(t)
+		}
 		w.claim(claim{kind: committed, term: t, server: t.leader, commit: k})
 	}
+}
+
+// sentSoFar returns the first value of [commit.sent].
+func (w *Checker) sentSoFar(t *term) map[spec.ID]int64 {
+	sent := make(map[spec.ID]int64)
+	for _, p := range t.parts {
+		if p.reach.known {
+			sent[p.id] = w.asCounted(p.reach.end)
+		}
+	}
+	return sent
 }
 
 // decidedEarlier reports whether a leader may have committed an index with a configuration that it has left since.
@@ -203,32 +241,33 @@ func (w *Checker) inherited(t *term) int64 {
 	return index
 }
 
-// committedBefore reports whether an index may have been committed before the term of a leader that announces it.
-func (w *Checker) committedBefore(t *term, k *commit) bool {
+// committedBefore reports whether an index was committed before the term of a leader that announces it.
+func (w *Checker) committedBefore(t *term, k *commit) spec.Truth {
 	own := w.logOf(t, t.leader)
 	low, _ := w.around(own, k.index)
 	if low.term == t.number {
-		return false
+		return spec.Fails
 	}
-	if w.soleVoter {
-		return true
-	}
-	if w.predates(low.term) && !w.beginsEmpty() { // the entry may be older than the trace, or a bootstrap entry
-		return true
-	}
-	if last := own.lastBefore(t.number); last.term != 0 && !w.hasWinner(last.term) { // its calls may be in another file
-		return true
+	last := own.lastBefore(t.number)
+	mayPredateTrace := w.predates(low.term) && !w.beginsEmpty() // or be a bootstrap entry
+	mayBeInOtherFile := last.term != 0 && !w.hasWinner(last.term)
+	truth := spec.Fails
+	if w.soleVoter || mayPredateTrace || mayBeInOtherFile {
+		truth = spec.Unknown
 	}
 	for _, u := range slices.Backward(w.terms[:w.below(t.number)]) {
 		if u.leader == spec.Nil {
 			continue
 		}
-		holders := with(w.followersWith(u, max(k.index, w.inherited(u)+1)), u.leader)
-		if voters := w.votersIn(u, u.leader); u.committed >= k.index || voters == nil || voters.Quorum(holders) || w.predates(u.number) {
-			return true
+		needed, voters := max(k.index, w.inherited(u)+1), w.votersIn(u, u.leader)
+		if u.committed >= k.index || voters != nil && voters.Quorum(with(u.followersRead(needed), u.leader)) {
+			return spec.Holds
+		}
+		if voters == nil || voters.Quorum(with(w.followersWith(u, needed), u.leader)) || w.predates(u.number) {
+			truth = spec.Unknown
 		}
 	}
-	return false
+	return truth
 }
 
 // committedByMajority checks a commit that lacked a majority when it was announced.
@@ -240,12 +279,19 @@ func (w *Checker) committedByMajority(c *claim) {
 	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
 	copies := k.holders(k.index)
 	before, rose := w.risesFrom(t, k)
+	isAnsweredLate := k.sent != nil && !w.group.Apart
 	switch {
+	case voters != nil && voters.Quorum(k.read) && isAnsweredLate: // the line of the reply may be late, or the commit early
+		w.countCommit(spec.Unknown)
+		return
 	case voters != nil && voters.Quorum(k.holders(k.needed)):
 		w.countMajority(voters, k.read)
 		return
-	case voters == nil, !w.hearsAcknowledgements(), w.predates(t.number), !rose && w.committedBefore(t, k):
+	case voters == nil, !w.hearsAcknowledgements(), w.predates(t.number):
 		w.countCommit(spec.Unknown)
+		return
+	case !rose && w.committedBefore(t, k) != spec.Fails:
+		w.countCommit(w.committedBefore(t, k))
 		return
 	case voters.unanimous(copies): // then every later leader has it too (Raft §5.4.2)
 		w.countCommit(spec.Unknown)

@@ -23,9 +23,6 @@ func (w *Checker) noteSent(request *spec.Message) {
 	if t == nil || request.Type != spec.AppendEntriesRequest || t.leader != request.From {
 		return
 	}
-	if !w.at.undelivered {
-		w.noteBasis(t.part(request.To), request)
-	}
 	r := &t.part(request.To).reports
 	if request.Has&spec.MsgLogIndex == 0 {
 		r.sentPrev = everything

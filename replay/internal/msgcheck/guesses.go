@@ -27,8 +27,8 @@ func (w *Checker) doubtKinds(found []Finding) {
 	isGuessed := func(e spec.Evidence) bool { return w.guessed[e.Ref] }
 	for i, f := range found {
 		if w.guessed[f.Ref] || slices.ContainsFunc(f.Why, isGuessed) || len(w.guessed) == maxGuessed {
-			found[i].Unless = `a message is not the request that its keys suggest; name its kind in the header, ` +
-				`as in "kinds":{"Heartbeat":"ping","other":"status"}, or on its line, as in "call":"Heartbeat"`
+			found[i].Unless = `a message is not the request that its name or its keys suggest; name its kind in the header, ` +
+				`as in "kinds":{"AppendEntriesResponse":"stored","other":"status"}, or on its line, as in "call":"Heartbeat"`
 		}
 	}
 }

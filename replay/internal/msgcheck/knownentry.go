@@ -50,6 +50,22 @@ func (w *Checker) atLeast(c *claim, last entry) (h knownEntry, truth spec.Truth)
 	return h, truth
 }
 
+// mayBeAhead reports whether c.server has had an entry ahead of last, and no line shows a leader taking that away. The rules that
+// accuse need more, since a leader may have done so without an answer.
+func (w *Checker) mayBeAhead(c *claim, last entry) bool {
+	earlier := w.terms[:w.below(c.term.number+1)]
+	for _, t := range slices.Backward(earlier[max(len(earlier)-searchedTerms, 0):]) {
+		had := w.shownIn(t, c.server).entry
+		if p := t.partOf(c.server); p != nil && t.leader != c.server && p.credit != none && t != c.term {
+			had = w.leadersEntry(t, p.credit)
+		}
+		if had.term != 0 {
+			return last.behind(had)
+		}
+	}
+	return false
+}
+
 // heldInMemory returns an entry ahead of last that c.server has shown in an earlier term, and has not restarted since. It need not
 // have stored that entry.
 func (w *Checker) heldInMemory(c *claim, last entry) (h knownEntry, had bool) {

@@ -155,9 +155,11 @@ func (w *Checker) campaigns(request *sent, reply *spec.Message) {
 		return
 	}
 	mayBeOlder := whole && (isPreVote || reply.Term < promised.term || s.termSinceRestart >= promised.term)
-	if f := w.reportFall(&request.Message, request.Term, promised, deed); mayBeOlder {
+	f := w.reportFall(&request.Message, request.Term, promised, deed)
+	if mayBeOlder {
 		f.Unless = returnedLate
 	}
+	w.mayBeKilledInstance(f)
 }
 
 // returnedLate is the doubt about a request whose line is written after the call.

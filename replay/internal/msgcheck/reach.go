@@ -39,14 +39,10 @@ func (w *Checker) reaches(request *sent) {
 	if !r.known || end > r.end {
 		r.known, r.end = true, end
 	}
-	if w.at.arrivesLate {
-		w.noteBasis(p, &request.Message)
-	}
+	w.noteSentBefore(t, &request.Message, end)
+	w.noteBasis(p, &request.Message)
 	if r.waits && min(r.named, end) > p.credit {
-		knewCommitted := int64(none)
-		if request.Has&spec.MsgCommit != 0 {
-			knewCommitted = w.counting.committed(int64(request.Commit))
-		}
+		knewCommitted := w.announcedIn(&request.Message)
 		w.atLine(sourceLine{ref: r.namedAt}, func() { w.mayAcknowledge(t, p.id, min(r.named, end), knewCommitted, false) })
 	}
 }
@@ -58,14 +54,19 @@ func (w *Checker) believed(t *term, follower spec.ID, index int64, whole bool) i
 	if !r.known || index <= r.end {
 		return index
 	}
-	limit := max(r.end, p.snapshot, w.committedUpTo(t))
-	if w.counting.unwritten && limit != everything { // the reply may count entries where the requests number them from 0
-		limit++
-	}
+	limit := w.asCounted(max(r.end, p.snapshot, w.committedUpTo(t)))
 	if index > limit && index > r.named && !w.at.undelivered {
 		r.named, r.namedAt, r.waits = index, w.at.ref, whole || w.group.Apart
 	}
 	return min(index, limit)
+}
+
+// asCounted returns the highest index by which a reply may name an entry. It may count entries where the requests number them from 0.
+func (w *Checker) asCounted(index int64) int64 {
+	if w.counting.unwritten && index != everything {
+		return index + 1
+	}
+	return index
 }
 
 // committedUpTo returns the highest index that a follower can have committed in a term, without the commits in doubt.

@@ -13,9 +13,11 @@ import (
 //	term 7: c writes 29@7, and b answers none of its requests
 //	term 8: a sends the entries after 29@7, and b accepts them, although it still has 29@6
 //
-// This needs every message on a line of its own, in one file. A call that is in flight when its caller is killed has no line,
-// and may have brought the entry. Even so it is no proof: b may have stored 29@7, and died before it could answer. It is one
+// This needs every message in one file. Even so it is no proof: b may have stored 29@7, and died before it could answer. It is one
 // if the lines say which messages were delivered, and none with that entry has reached b.
+//
+// A whole call has its line only when it returns. So it is judged late, and never proves the fault: a call that is in flight when its
+// caller is killed has no line, and may have brought the entry.
 
 // basis is the earliest entry that the requests of a leader to one follower build on.
 type basis struct {
@@ -23,9 +25,10 @@ type basis struct {
 	settled bool // the follower needs no such entry, or it has been judged
 
 	heartbeats bool // a request had no entries
+	unplaced   bool // a request has brought entries from the start of the log, or from an unknown place
 }
 
-// noteBasis takes a request of the term's leader whose reply may follow on a line of its own.
+// noteBasis takes a request of the term's leader that may have arrived.
 func (w *Checker) noteBasis(p *part, request *spec.Message) {
 	b := &p.basis
 	b.heartbeats = b.heartbeats || request.Entries == 0
@@ -34,7 +37,8 @@ func (w *Checker) noteBasis(p *part, request *spec.Message) {
 	switch {
 	case !placed:
 		isHeartbeat := request.Has&spec.MsgEntries != 0 && request.Entries == 0
-		b.settled = b.settled || !isHeartbeat
+		b.unplaced = b.unplaced || !isHeartbeat
+		b.settled = b.settled || b.unplaced
 	case b.at == 0:
 		b.entry = prev
 		b.settled = b.settled || p.credit >= prev.index // it has answered requests that are not known
@@ -53,7 +57,7 @@ func (w *Checker) noteSnapshot(request *spec.Message) {
 	p.snapshot = max(p.snapshot, index)
 }
 
-// hasBasis checks a reply on a line of its own that acknowledges the leader's log up to an index. toEntries says that it
+// hasBasis takes a reply that acknowledges the leader's log up to an index. toEntries says that it
 // certainly answers a request with entries. The reply to a heartbeat may only name the end of its sender's log.
 func (w *Checker) hasBasis(t *term, follower spec.ID, index int64, toEntries bool) {
 	b := &t.part(follower).basis
@@ -61,10 +65,20 @@ func (w *Checker) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 		return
 	}
 	b.settled = true
-	oneWay := !w.wholeCalls && !w.group.Apart && w.hearsAll(spec.AppendEntriesResponse)
+	if w.wholeCalls {
+		w.claim(claim{kind: accepted, term: t, server: follower, index: index})
+		return
+	}
+	w.judgeBasis(t, follower, index, toEntries)
+}
+
+// judgeBasis checks that a follower may have had the earliest entry that its leader's requests build on.
+func (w *Checker) judgeBasis(t *term, follower spec.ID, index int64, toEntries bool) {
+	b := &t.part(follower).basis
+	hearsAll := !w.group.Apart && w.hearsAll(spec.AppendEntriesResponse)
 	truth := spec.Unknown
-	buildsOnEarlierTerm := b.at != 0 && b.term < t.number
-	if oneWay && buildsOnEarlierTerm && w.showsCreation(b.entry) && !w.mayHaveReceived(follower, b.entry, t) {
+	buildsOnEarlierTerm := b.at != 0 && b.term < t.number && !b.unplaced
+	if hearsAll && buildsOnEarlierTerm && w.showsCreation(b.entry) && !w.mayHaveReceived(follower, b.entry, t) {
 		truth = spec.Fails
 	}
 	if !w.fails(spec.PrevMatch, truth) {
@@ -85,6 +99,8 @@ func (w *Checker) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 		w.becauseKeptTail(f, follower, b.entry, offer)
 	}
 	switch {
+	case w.wholeCalls && !w.deliveries:
+		f.Unless = "a call without a line has brought it that entry, such as a snapshot or one whose caller was killed; record the states too, to be sure"
 	case !w.deliveries && (offer.in == nil || w.wasSentSince(offer.in, follower, b.entry, t)):
 		f.Unless = "it has stored that entry without an answer in the trace: it crashed before it could answer, or a reply or a snapshot is not recorded"
 	case !toEntries:
@@ -156,7 +172,9 @@ func (w *Checker) mayHaveReceived(id spec.ID, e entry, now *term) bool {
 		case t.number < e.term, t == now:
 		case t.leader == id && t.number == e.term, p.credit >= e.index, p.reach.namedAt != 0 && p.reach.named >= e.index:
 			return true
-		case w.deliveries:
+		case w.wholeCalls && !w.deliveries && w.hasRestartedSince(t): // its last calls have no line
+			return true
+		case w.deliveries, w.wholeCalls: // a call may have arrived although it has failed
 			if p.reach.known && p.reach.end >= e.index {
 				return true
 			}
@@ -165,6 +183,11 @@ func (w *Checker) mayHaveReceived(id spec.ID, e entry, now *term) bool {
 		}
 	}
 	return false
+}
+
+// hasRestartedSince reports whether a line shows that the leader of a term has restarted since it began to lead.
+func (w *Checker) hasRestartedSince(t *term) bool {
+	return t.leader != spec.Nil && w.server(t.leader).restartedAt > t.ledAt
 }
 
 // lastLacked returns the last vote request since the creation of e in which a server shows a log without it. Its term is nil if

@@ -139,3 +139,8 @@ func (w *Checker) needs(message spec.MessageType, field spec.MessageFields) bool
 	}
 	return w.messages[message] > 0
 }
+
+// Shows reports whether some message of a type has had one of some fields.
+func (w *Checker) Shows(message spec.MessageType, fields spec.MessageFields) bool {
+	return w.shown[message]&fields != 0
+}

@@ -192,6 +192,7 @@ func (w *Checker) keepsOwnVote(c *claim) {
 		f.Help = w.whyVoteIsGone(c.server, own.askedAt, f) + w.orRestart(c.server, own.askedAt, f.Ref,
 			`. If it did restart, and stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`)
 		w.explainVoteForLeader(f, t, c.candidate)
+		w.mayBeKilledInstance(f)
 	case votesForItself && own.askedAt != 0:
 		w.fails(spec.OneVotePerTerm, spec.Unknown)
 	default:
@@ -242,6 +243,12 @@ func (w *Checker) hasMajority(c *claim) {
 func (w *Checker) upToDate(c *claim) {
 	offered := w.offered(c.offer, c.candidate)
 	held, truth := w.atLeast(c, offered)
+	if truth != spec.Fails && c.offer.known {
+		truth = spec.Holds
+		if w.mayBeAhead(c, offered) {
+			truth = spec.Unknown
+		}
+	}
 	if !w.fails(spec.UpToDate, truth) {
 		return
 	}
@@ -262,7 +269,7 @@ func (w *Checker) offersOwnLog(c *claim) {
 	offered := w.offered(c.offer, c.server)
 	held, truth := w.atLeast(c, offered)
 	if w.fails(spec.CandidateOffersOwnLog, truth) {
-		w.reportLostEntry("votes", c.term.number, &c.at, offered, &held)
+		w.mayBeKilledInstance(w.reportLostEntry("votes", c.term.number, &c.at, offered, &held))
 	}
 }
 

@@ -29,6 +29,9 @@ func (o Outcome) Describe(r *report.Report, kept bool) {
 	if o.runs > 0 {
 		r.Summary.Situations = o.situations
 	}
+	if r.Summary.Unseen != nil {
+		r.Summary.Unseen.IsFixed = true
+	}
 	if o.options.script == nil {
 		o.noteEffort()
 		if r.ExitCode() == 0 || len(r.Findings) == 0 {

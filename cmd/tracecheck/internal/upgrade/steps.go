@@ -101,6 +101,8 @@ var Steps = []freeze.Step{
 	freeze.Drop("spec.server", "formerUntil"),
 	// Leader Completeness keeps the highest commit index of each term, where dd518216 kept only the highest of all.
 	{Type: "invariants.leaderCompleteness", Do: commitIndexesByTerm},
+	// What a pass has checked follows from the rules.
+	freeze.Drop("internal/conventions.Row", "Shows"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.

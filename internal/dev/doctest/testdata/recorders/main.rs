@@ -1,4 +1,6 @@
-mod calls;
+#[allow(dead_code)]
+#[path = "hooks/hook.rs"]
+mod hook;
 mod recorder;
 
 use serde::Serialize;
@@ -18,14 +20,19 @@ struct Vote {
     vote_granted: bool,
 }
 
-/// Server 2 votes twice in term 1.
-fn two_votes() -> io::Result<()> {
-    let trace = calls::begin("trace.ndjson", &[1, 2, 3])?;
+/// Server 2 votes twice in term 1, and forgets that term.
+fn two_faults() -> io::Result<()> {
+    let trace = hook::Hook::new("trace.ndjson", &[1, 2, 3]);
     let ask = Ask { term: 1, last_log_index: 0, last_log_term: 0 };
     let vote = Vote { term: 1, vote_granted: true };
-    calls::call(&trace, 1, 3, &ask, None::<Vote>)?;
-    calls::call(&trace, 1, 2, &ask, &vote)?;
-    calls::call(&trace, 3, 2, &ask, &vote)
+    trace.state(1, json!({"role": "candidate", "term": 1, "votedFor": 1}));
+    trace.state(2, json!({"role": "follower", "term": 1, "votedFor": 1}));
+    trace.returned(hook::message(1, 3, &ask), None::<Vote>);
+    trace.returned(hook::message(1, 2, &ask), &vote);
+    trace.restart(2);
+    trace.state(2, json!({"role": "follower", "term": 0, "votedFor": null}));
+    trace.returned(hook::message(3, 2, &ask), &vote);
+    Ok(())
 }
 
 fn election() -> io::Result<()> {
@@ -40,7 +47,7 @@ fn election() -> io::Result<()> {
 
 fn main() -> io::Result<()> {
     match std::env::args().nth(1).as_deref() {
-        Some("calls") => two_votes(),
+        Some("hook") => two_faults(),
         _ => election(),
     }
 }

@@ -1,0 +1,75 @@
+package check
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters/rpc"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A job may have a second one beside it, whose lines cannot be merged with its own: see quorums.go and ways.go. This file runs that
+// one, and adds its result to the report.
+
+// checkBeside returns the result of the job beside j, or nil if there is none.
+func (j *Job) checkBeside(ctx context.Context, o Options) (*Result, error) {
+	if j.beside == nil {
+		return nil, nil
+	}
+	o.Prompt = false // nobody watches this replay
+	results, err := j.beside.Run(ctx, o, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &results[0], nil
+}
+
+// inSecond marks a ref (a position in the input) as one of the second job. The refs of the first are smaller, and those of
+// partitions have the highest bit.
+const inSecond spec.Ref = 1 << 62
+
+// mayTakeIn reports whether the result of a second job belongs into a report.
+func mayTakeIn(r *report.Report, second *Result) bool {
+	return second.Err == nil && (second.Report.Adapter != rpc.Adapter.Name || isOfSameRun(r, second.Report))
+}
+
+// takeIn adds the report of a second job to that of the first, and returns its part.
+func takeIn(r, from *report.Report) verdict.Part {
+	place := r.Place
+	r.Trace += ", " + from.Trace
+	r.Place = func(ref spec.Ref) report.Position {
+		if ref>>62 == 1 {
+			return from.Place(ref &^ inSecond)
+		}
+		return place(ref)
+	}
+	var part verdict.Part
+	if from.Adapter == rpc.Adapter.Name {
+		part = joinWay(r, from)
+		r.Files = "the states and the calls of one run"
+	} else {
+		takeElections(r.Summary, from.Summary.Account)
+		part = partOf(from)
+	}
+	for i := range part.Notes {
+		if part.Notes[i].At != 0 {
+			part.Notes[i].At |= inSecond
+		}
+	}
+	return part
+}
+
+// partOf returns what a finished report adds to another one about the same cluster.
+func partOf(from *report.Report) verdict.Part {
+	s := from.Summary
+	part := verdict.Part{
+		Findings: from.Findings, Unlisted: verdict.UnlistedIn(from), Left: from.Left, Enough: s.Verdict == replay.Conforms,
+		Lines: from.Lines, Coverage: s.Coverage, Notes: s.Notes, Incomplete: from.Incomplete, Status: from.Health,
+		Aspects: slices.DeleteFunc(slices.Clone(s.Aspects), func(a replay.Aspect) bool { return a.Topic == replay.TopicElections }),
+	}
+	part.Basis.List = from.Assumed
+	return part
+}

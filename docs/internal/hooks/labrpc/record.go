@@ -1,0 +1,195 @@
+package labrpc
+
+// This file records the Raft lab of MIT's 6.5840 for tracecheck. It writes traces/TEST.ndjson for each test, line by line, so the
+// trace outlives a tester that dies. Save it as labrpc/record.go in a copy of the lab; tracecheck help recorders has the other steps.
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// instance is a server from its start until the tester kills it.
+type instance struct {
+	trace  *os.File
+	me     int
+	self   interface{} // the name of its end towards itself
+	killed bool
+	mutex  *Mutex // nil unless its state is watched
+}
+
+var (
+	recording sync.Mutex // guards all of these, and orders the lines
+	traces    = map[*testing.T]*os.File{}
+	runs      = map[string]int{} // by the name of a test
+	instances = map[*ClientEnd]*instance{}
+	receivers = map[*ClientEnd]int{}
+)
+
+type object map[string]interface{}
+
+// Record begins a new instance of server me. The tester calls it before Make.
+func Record(t *testing.T, ends []*ClientEnd, me int) {
+	recording.Lock()
+	defer recording.Unlock()
+	if traces[t] == nil {
+		runs[t.Name()]++
+		must(os.MkdirAll("traces", 0o755))
+		file, err := os.Create(fmt.Sprintf("traces/%s-%d.ndjson", t.Name(), runs[t.Name()]))
+		must(err)
+		voters := make([]int, len(ends))
+		for i := range voters {
+			voters[i] = i
+		}
+		traces[t] = file
+		write(file, object{"tracecheck": 1, "voters": voters, "wholeRun": true})
+	}
+	for _, old := range instances {
+		old.killed = old.killed || old.trace == traces[t] && old.me == me
+	}
+	in := &instance{trace: traces[t], me: me, self: ends[me].endname}
+	for to, end := range ends {
+		instances[end], receivers[end] = in, to
+	}
+	write(in.trace, object{"restart": me})
+}
+
+// DeleteServer sets the instance aside before the tester copies its disk. It may run on, but it is no longer the server.
+func (rn *Network) DeleteServer(servername interface{}) {
+	recording.Lock()
+	rn.mu.Lock()
+	for _, in := range instances {
+		in.killed = in.killed || rn.connections[in.self] == servername
+	}
+	rn.mu.Unlock()
+	recording.Unlock()
+	rn.deleteServer(servername)
+}
+
+// Call records a call. Those of a killed instance fail.
+func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
+	recording.Lock()
+	in, to := instances[e], receivers[e]
+	recording.Unlock()
+	if in == nil {
+		return e.call(method, args, reply)
+	}
+	request, err := json.Marshal(args) // now, since its entries may share their memory with the log
+	must(err)
+	if in.mutex.awaitState(); !in.lives() {
+		time.Sleep(100 * time.Millisecond)
+		return false
+	}
+	answered := e.call(method, args, reply)
+
+	recording.Lock()
+	defer recording.Unlock()
+	line := object{"from": in.me, "to": to, "call": method, "request": json.RawMessage(request), "reply": reply}
+	if answered = answered && !in.killed; !answered {
+		line["reply"] = nil
+		reflect.ValueOf(reply).Elem().Set(reflect.Zero(reflect.TypeOf(reply).Elem()))
+	}
+	write(in.trace, line)
+	return answered
+}
+
+func (in *instance) lives() bool {
+	recording.Lock()
+	defer recording.Unlock()
+	return !in.killed
+}
+
+// Applied records an entry that a server has applied.
+func Applied(t *testing.T, server, index int, command interface{}) {
+	recording.Lock()
+	defer recording.Unlock()
+	write(traces[t], object{"server": server, "applied": object{"index": index, "entry": fmt.Sprint(command)}})
+}
+
+// State is what a server shows after each step. VotedFor is -1 or a nil pointer if it has not voted. The indexes count as those in
+// its requests do. LastApplied and Log are optional. Log is only for tests without snapshots: the entries from index 1, each with its Term and its Command.
+type State struct {
+	Leader, Candidate                                                        bool
+	Term, VotedFor, CommitIndex, LastApplied, LastLogIndex, LastLogTerm, Log interface{}
+}
+
+// Mutex stands in for the lock of a Raft. Whatever happens under that lock is a step.
+type Mutex struct {
+	sync.RWMutex
+	turns  int32 // odd while it is held
+	record func()
+}
+
+// Watch records the state now, and then whenever the lock is released. Call it in Make, after readPersist and before any goroutine.
+func (m *Mutex) Watch(peers []*ClientEnd, state func() State) {
+	recording.Lock()
+	in, last := instances[peers[0]], ""
+	in.mutex = m
+	recording.Unlock()
+	m.record = func() {
+		s, role := state(), "follower"
+		if s.Leader {
+			role = "leader"
+		} else if s.Candidate {
+			role = "candidate"
+		}
+		values := object{
+			"server": in.me, "role": role, "term": s.Term, "votedFor": s.VotedFor,
+			"commitIndex": s.CommitIndex, "lastLogIndex": s.LastLogIndex, "lastLogTerm": s.LastLogTerm,
+		}
+		if s.LastApplied != nil {
+			values["lastApplied"] = s.LastApplied
+		}
+		if s.Log != nil {
+			values["log"] = s.Log
+		}
+		line, err := json.Marshal(values)
+		must(err)
+		recording.Lock()
+		defer recording.Unlock()
+		if string(line) != last && !in.killed {
+			last = string(line)
+			write(in.trace, json.RawMessage(line))
+		}
+	}
+	m.record()
+}
+
+// Lock begins a step.
+func (m *Mutex) Lock() {
+	m.RWMutex.Lock()
+	atomic.AddInt32(&m.turns, 1)
+}
+
+// Unlock ends a step.
+func (m *Mutex) Unlock() {
+	if m.record != nil {
+		m.record()
+	}
+	atomic.AddInt32(&m.turns, 1)
+	m.RWMutex.Unlock()
+}
+
+// awaitState holds a request back until the step that has sent it is recorded. It gives up, since its own caller may have the lock.
+func (m *Mutex) awaitState() {
+	if m == nil {
+		return
+	}
+	turn := atomic.LoadInt32(&m.turns)
+	for tries := 0; turn%2 != 0 && atomic.LoadInt32(&m.turns) == turn && tries < 200; tries++ {
+		time.Sleep(100 * time.Microsecond)
+	}
+}
+
+func write(trace *os.File, line interface{}) { must(json.NewEncoder(trace).Encode(line)) }
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}

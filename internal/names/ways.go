@@ -1,0 +1,80 @@
+package names
+
+import (
+	"slices"
+
+	"github.com/tidwall/gjson"
+)
+
+// An author may record both the states of the servers and their calls into one file. Each has its own adapter, which sets the lines
+// of the other aside. This file tells the two apart.
+
+// The reasons for which an adapter sets a line aside. A report that still has one of them does not pass.
+const (
+	WhyCall  = "a call, in a trace of states"
+	WhyState = "a state, in a trace of calls"
+)
+
+// RequestKeys are the keys under which the line of a call has its request.
+var RequestKeys = []string{"request", "args", "req", "message", "body"}
+
+// IsOfCalls reports whether a line belongs to a trace of calls: it is a call, or one of the lines that a test adds to those.
+func IsOfCalls(line gjson.Result) bool {
+	var hasReceiver, hasRequest, isAdded, isEvent bool
+	for name, v := range line.ForEach {
+		switch simple := Simple(name.Str); simple {
+		case "to", "receiver", "dst", "dest":
+			hasReceiver = true
+		case "restart", "crash", "stuck", "unfinished":
+			isAdded = isAdded || !v.IsBool()
+		case "applied", "config":
+			isAdded = isAdded || v.IsObject()
+		case "event":
+			isEvent = true
+		case "action":
+			return false
+		default:
+			hasRequest = hasRequest || v.IsObject() && slices.Contains(RequestKeys, simple)
+		}
+	}
+	return hasReceiver && hasRequest || isAdded && !isEvent && !IsState(line)
+}
+
+// IsState reports whether a line has a term together with another variable of a server. They may be in an object of their own.
+func IsState(line gjson.Result) bool {
+	hasVariables := func(object gjson.Result) bool {
+		var hasTerm, hasOther bool
+		for name := range object.ForEach {
+			switch KeyOf(name.Str) {
+			case Term, OwnTerm:
+				hasTerm = true
+			case Role, Vote, Commit, Log:
+				hasOther = true
+			}
+		}
+		return hasTerm && hasOther
+	}
+	for _, v := range line.ForEach {
+		if v.IsObject() && hasVariables(v) {
+			return true
+		}
+	}
+	return hasVariables(line)
+}
+
+// Restarted returns the server of a state that is marked as the first after a restart. It does not exist for any other state.
+func Restarted(state gjson.Result) (server gjson.Result) {
+	restarts := false
+	for name, v := range state.ForEach {
+		switch KeyOf(name.Str) {
+		case Action:
+			restarts = EventOf(v.Str).Step == Restart
+		case Server:
+			server = v
+		}
+	}
+	if !restarts {
+		return gjson.Result{}
+	}
+	return server
+}

@@ -1,0 +1,191 @@
+package replay
+
+import (
+	"fmt"
+	"math/bits"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file finds the next step after a pass: the one addition to a recording that would show most of its unseen bugs.
+
+// way is how a run was recorded.
+type way uint8
+
+const (
+	viaLines way = iota // a program's own events
+	viaNativeLines
+	viaRows
+	viaStates
+	viaCalls
+)
+
+func (t *trial) way(hasRows bool) way {
+	switch {
+	case t.calls:
+		return viaCalls
+	case hasRows:
+		return viaRows
+	case t.group.OfStates:
+		return viaStates
+	case t.group.Recorded:
+		return viaNativeLines
+	}
+	return viaLines
+}
+
+// cannotBeWhole reports whether the lines themselves say that a whole run would not let the rules count.
+func (t *trial) cannotBeWhole() bool {
+	g := t.group
+	return g.WholeRun || g.Profile.BootstrapTerm != 0 || g.Conventions.Denies(conventions.FixedVoters) || g.Conventions.Denies(conventions.InOrder)
+}
+
+// addition is one thing that a recording may show, and how to add it.
+type addition struct {
+	shows evidence
+	what  string // as a line of its own; it follows the word "log"
+	row   string // the row of a mapping for that line; empty if no row can show it
+	key   string // in a state; empty if no state can show it
+}
+
+// additions has the simplest first.
+var additions = []addition{
+	{everyStep, "every step since the first start, and the voters", "", ""},
+	{votes, "each granted vote, with its term and its candidate", "VoteAccepted with {candidateId} and {currentTerm}", "votedFor"},
+	{ballots, "each vote that counts for a candidate", "VoteAccepted with {candidateId} and {currentTerm}", "votedFor"},
+	{restartTerms, "each start, with the term that the server has loaded", "Restart with {currentTerm}", "term"},
+	{restartVotes, "each start, with the vote that the server has loaded", "Restart with {currentTerm} and {votedFor}", "votedFor"},
+	{commits, "each new commit index of a leader", "AdvanceCommitIndex with {commitIndex} and {currentTerm}", "commitIndex"},
+	{logs, "each write of a follower, with the end of its log", "Append with {ownLastIndex} and {ownLastTerm}, for a follower", "log"},
+	{copies, "what each follower stores or acknowledges", "Append with {ownLastIndex} and {ownLastTerm}, for a follower", "log"},
+	{entryTerms, "the term of each entry that a follower writes", "Append with {ownLastIndex} and {ownLastTerm}, for a follower", "lastLogTerm"},
+	{leaderLogs, "each entry that a leader adds, with its index", "ClientRequest with {index} and {currentTerm}", "log"},
+	{extents, "the number of entries in each request that a follower gets", "HandleAppendEntries with {prevLogIndex} and {entries}", ""},
+	{exactLogs, "the end of each log after every step, as states do", "", "log"},
+	{leaderTerms, "the term in which a leader acts", "SendAppendEntries with {messageTerm}", "term"},
+	{followerCommits, "each new commit index of a follower", "AdvanceCommitIndex with {commitIndex}, for a follower", "commitIndex"},
+	{restartLogs, "each start, with the end of the log that the server has loaded", "Restart with {currentTerm} and {ownLastIndex}", "log"},
+	{entries, "each request that a follower accepts, with its previous entry", "", "log"},
+	{applies, "each applied entry, with its index", "Apply with {index} and {command}", "lastApplied"},
+	{acknowledgements, "each acknowledgement of a follower, with its matchIndex", "", ""},
+	{snapshots, "each snapshot that a follower installs, with its index", "", ""},
+	{restartLines, "a line for each restart", "", ""},
+}
+
+// ofStates is what the states of a whole run show, with the keys that the hooks' examples have.
+const ofStates = ^(acknowledgements | snapshots | applies)
+
+// Next returns the next step, or "" if nothing that could be added would show one of the bugs.
+func (u *Unseen) Next() string {
+	const writeStates = "write each server's state after every step (tracecheck help recorders)"
+	if u.IsFixed {
+		return ""
+	}
+	ofOtherWay := 0
+	if u.way != viaStates && u.way != viaNativeLines { // those show as much
+		ofOtherWay = u.count(func(b Bug) bool { return ofStates.has(b.needs) && !u.shown.has(b.needs) })
+	}
+	how, gain := u.bestAddition()
+	switch {
+	case how == "" && u.lacksOffers():
+		return "record the RPCs too, which show the log that each candidate offers (tracecheck help recorders)"
+	case how == "" && ofOtherWay == 0:
+		return ""
+	case how == "", u.way == viaCalls && ofOtherWay > gain:
+		return fmt.Sprintf("%s, which shows %s", writeStates, u.ofThem(ofOtherWay))
+	case gain == 0:
+		how += "; a further step then shows some of them"
+	default:
+		how += ", which shows " + u.ofThem(gain)
+	}
+	if ofOtherWay > gain {
+		how += fmt.Sprintf(". If you can change the source, %s, which shows %d", writeStates, ofOtherWay)
+	}
+	return how
+}
+
+// lacksOffers reports whether states have left a vote undecided, because they do not show the request that it answers.
+func (u *Unseen) lacksOffers() bool {
+	return u.way == viaStates && !u.hasCalls && u.count(func(b Bug) bool { return b.Rules[0] == spec.UpToDate && u.shown.has(b.needs) }) > 0
+}
+
+func (u *Unseen) ofThem(n int) string {
+	if len(u.Bugs) == 1 {
+		return "it"
+	}
+	return fmt.Sprintf("%d of them", n)
+}
+
+func (u *Unseen) count(holds func(Bug) bool) (n int) {
+	for _, b := range u.Bugs {
+		if holds(b) {
+			n++
+		}
+	}
+	return n
+}
+
+// bestAddition returns the addition within the recording's own way that shows most of the bugs. If each bug needs several, it returns
+// one for the bug that needs fewest, and a gain of 0.
+func (u *Unseen) bestAddition() (how string, gain int) {
+	var possible evidence
+	gains := map[string]evidence{} // one line or key may show several things
+	for _, a := range additions {
+		if text := u.howToAdd(a); text != "" {
+			possible |= a.shows
+			gains[text] |= a.shows
+		}
+	}
+	fewest := len(additions)
+	for _, a := range additions {
+		text := u.howToAdd(a)
+		if text == "" || a.shows == everyStep && !u.showsMajorities() {
+			continue
+		}
+		for _, b := range u.Bugs {
+			lacks := b.needs &^ u.shown
+			n := u.count(func(other Bug) bool { return other.needs&^u.shown&^gains[text] == 0 && !u.shown.has(other.needs) })
+			missing := bits.OnesCount32(uint32(lacks))
+			leadsToBug := lacks&a.shows != 0 && possible.has(lacks)
+			if leadsToBug && (n > gain || gain == 0 && missing < fewest) {
+				how, gain, fewest = text, n, missing
+			}
+		}
+	}
+	return how, gain
+}
+
+// showsMajorities reports whether the lines show what each win and each commit consists of. Otherwise a whole run would accuse a
+// correct server of acting without a majority.
+func (u *Unseen) showsMajorities() bool {
+	return u.way == viaCalls || u.shown.has(ballots) && (u.shown.has(copies) || u.shown&(commits|followerCommits|applies) == 0)
+}
+
+// howToAdd says how the recording's own way can show something more. It returns "" if it cannot, or does so already.
+func (u *Unseen) howToAdd(a addition) string {
+	switch {
+	case u.shown.has(a.shows):
+	case a.shows == everyStep:
+		return u.howToDeclare()
+	case a.shows == restartLines:
+		return `write {"restart":"NAME"} before the first state of a server that has restarted`
+	case u.way == viaRows && a.row != "":
+		return fmt.Sprintf("add a row for %s, and log its line if the program has none", a.row)
+	case u.way == viaLines && a.row != "", u.way == viaNativeLines:
+		return "log " + a.what
+	case u.way == viaStates && a.key != "":
+		return fmt.Sprintf("add %q to each state", a.key)
+	}
+	return ""
+}
+
+func (u *Unseen) howToDeclare() string {
+	switch {
+	case u.way == viaCalls:
+		return `if the voters never change, list them in the header, and record every call with its reply`
+	case u.hasGaps:
+		return ""
+	}
+	return "if the cluster starts empty and every step has a line, also a step down to follower, add --whole-run" + u.voters
+}

@@ -1,0 +1,49 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A trace of states is worth only as much as its hook. Two mistakes of a hook look like faults of the Raft: it samples the states, or
+// goes on recording an instance that the test has killed. This file puts those causes first in the help of a finding that they explain.
+
+// nearRestart is for how many steps of a server after its restart a killed instance is suspected. Such a one soon notices its end.
+const nearRestart = 6
+
+// countSinceRestart counts the steps of a server since its last restart, up to nearRestart.
+func (t *trial) countSinceRestart(a *spec.Action) {
+	switch left, isNear := t.suspected[a.Server]; {
+	case a.Kind == spec.Restart && t.first.State(a.Server).CurrentTerm > 0:
+		if t.suspected == nil {
+			t.suspected = make(map[spec.ID]int)
+		}
+		t.suspected[a.Server] = nearRestart
+	case left > 1:
+		t.suspected[a.Server]--
+	case isNear:
+		delete(t.suspected, a.Server)
+	}
+}
+
+// blameHook begins the help of a finding with the mistakes of the hook that would explain it.
+func (t *trial) blameHook(f *Finding) {
+	var causes []string
+	if _, isNear := t.suspected[f.Server]; isNear && !slices.Contains(ofAllInstances, f.Rule) {
+		causes = append(causes, fmt.Sprintf("if a killed instance of %s was still recorded, stop that when the test kills it", t.group.NameOf(f.Server)))
+	}
+	if f.strength == ifComplete {
+		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
+	}
+	if causes == nil {
+		return
+	}
+	otherwise := "the server is at fault"
+	if f.Help != "" {
+		otherwise = f.Help
+	}
+	f.Help = strings.Join(causes, "; ") + ". Otherwise " + otherwise
+}
