@@ -43,7 +43,17 @@ const (
 	HalfOfJoint     Bug = "half-of-joint"     // a majority of the new voters decides alone
 )
 
-// FurtherBugs lists those.
+// The classic bugs that no other constant stands for. They test what a pass says that it could not have shown.
+const (
+	VotesTwice     Bug = "votes-twice"     // a voter does not look at its vote
+	LeaderStays    Bug = "leader-stays"    // a leader takes a later term, and goes on leading
+	CommitUncapped Bug = "commit-uncapped" // a follower commits up to the end of its own log, not that of the request
+	CommitFalls    Bug = "commit-falls"    // a follower takes a commit index that is lower than its own
+	TermZero       Bug = "term-zero"       // a restart loses the term, and the vote with it
+	AppliesEarly   Bug = "applies-early"   // a follower applies all that it has stored
+)
+
+// FurtherBugs lists those that need a loss of power, or a change of the voters.
 var FurtherBugs = []Bug{VoteNotSynced, LogNotSynced, RenameNotSynced, HalfOfJoint}
 
 // Bugs lists those that network faults and restarts bring out.

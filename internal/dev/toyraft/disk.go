@@ -72,6 +72,9 @@ func (s *server) load() {
 	if s.has(VoteNotStored) {
 		s.Vote = ""
 	}
+	if s.has(TermZero) {
+		s.Term, s.Vote = 0, ""
+	}
 	s.restore()
 }
 

@@ -28,7 +28,7 @@ func (s *server) vote(from origin, r voteRequest) {
 	if s.has(LongerLogWins) {
 		upToDate = r.LastLogIndex >= own.index
 	}
-	grants := upToDate && r.Term == s.Term && (s.Vote == "" || s.Vote == from.src)
+	grants := upToDate && r.Term == s.Term && (s.Vote == "" || s.Vote == from.src || s.role == follower && s.has(VotesTwice))
 	if grants {
 		s.Vote = from.src
 		s.saveVote()

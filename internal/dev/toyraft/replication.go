@@ -29,7 +29,7 @@ func (s *server) appendEntries(from origin, r appendRequest) {
 	if reply.Success {
 		s.merge(r)
 		reply.Match = r.PrevLogIndex + len(r.Entries)
-		s.commitUpTo(min(r.LeaderCommit, reply.Match))
+		s.followCommit(r.LeaderCommit, reply.Match)
 	}
 	if reply.Success && s.has(AcknowledgesWholeLog) {
 		reply.Match = s.lastIndex()
@@ -39,6 +39,19 @@ func (s *server) appendEntries(from origin, r appendRequest) {
 		reply.Retry = max(min(r.PrevLogIndex, s.lastIndex()+1), 1)
 	}
 	s.send(from.src, reply)
+}
+
+// followCommit takes the commit index of a request that has matched the log up to an index.
+func (s *server) followCommit(committed, matched int) {
+	switch {
+	case s.has(CommitUncapped):
+		matched = s.lastIndex()
+	case s.has(CommitFalls):
+		s.commit = max(min(s.commit, committed), s.Snapshot.Index)
+	case s.has(AppliesEarly):
+		s.applyUpTo(s.lastIndex())
+	}
+	s.commitUpTo(min(committed, matched))
 }
 
 // fits reports whether the log has the entry before those of a request. What a snapshot holds is committed, so it fits.

@@ -52,6 +52,7 @@ type server struct {
 	next, match map[string]int
 
 	commit  int
+	applied int
 	store   store
 	waiting map[position]origin // the clients, by the entry of their operation
 }
@@ -124,7 +125,10 @@ func (s *server) handle(m envelope) {
 		if s.role == leader {
 			s.resetTimer()
 		}
-		s.role, s.leader, s.Term, s.Vote = follower, "", h.Term, ""
+		if s.role != leader || !s.has(LeaderStays) {
+			s.role, s.leader = follower, ""
+		}
+		s.Term, s.Vote = h.Term, ""
 		if !s.has(TermNotStored) {
 			s.saveVote()
 		}

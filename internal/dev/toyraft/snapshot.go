@@ -23,7 +23,7 @@ func (s *server) takeSnapshot() {
 // restore stores the snapshot and the log, and sets the state machine to the snapshot.
 func (s *server) restore() {
 	s.saveAll()
-	s.commit, s.store = s.Snapshot.Index, store{}
+	s.commit, s.applied, s.store = s.Snapshot.Index, s.Snapshot.Index, store{}
 	maps.Copy(s.store, s.Snapshot.Data)
 	s.useConfig()
 }

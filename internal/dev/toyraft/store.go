@@ -84,19 +84,25 @@ func (s *server) answer(client origin, reply clientReply) {
 	s.send(client.src, reply)
 }
 
-// commitUpTo applies the entries up to an index, and answers the clients that wait for them.
+// commitUpTo commits and applies the entries up to an index.
 func (s *server) commitUpTo(index int) {
-	for s.commit < min(index, s.lastIndex()) {
-		s.commit++
-		e := s.entry(s.commit)
-		reply := s.store.apply(e.Op)
-		s.state("applied", applied{s.commit, fmt.Sprint(e), s.store.digest()})
-		if client, waits := s.waiting[position{s.commit, e.Term}]; waits {
-			delete(s.waiting, position{s.commit, e.Term})
-			s.answer(client, reply)
-		}
-	}
+	s.commit = max(s.commit, min(index, s.lastIndex()))
+	s.applyUpTo(s.commit)
 	if s.commit >= s.Snapshot.Index+entriesPerSnapshot {
 		s.takeSnapshot()
+	}
+}
+
+// applyUpTo applies the entries up to an index, and answers the clients that wait for them.
+func (s *server) applyUpTo(index int) {
+	for s.applied < index {
+		s.applied++
+		e := s.entry(s.applied)
+		reply := s.store.apply(e.Op)
+		s.state("applied", applied{s.applied, fmt.Sprint(e), s.store.digest()})
+		if client, waits := s.waiting[position{s.applied, e.Term}]; waits {
+			delete(s.waiting, position{s.applied, e.Term})
+			s.answer(client, reply)
+		}
 	}
 }
