@@ -127,6 +127,8 @@ func readWith(t *testing.T, source Source, w Watcher) (o outcome) {
 	for results, err := range b.Run(t.Context(), func(p Pass) { decoded = 0; p.Watch(w) }) {
 		require.NoError(t, err)
 		r := results[0].Report
+		// The message that fills a log is found by an estimate, which depends on the lines that were passed over.
+		r.Unexplained = slices.DeleteFunc(r.Unexplained, func(u report.Unexplained) bool { return u.Level == "info" })
 		require.NoError(t, report.JSON(&text, []*report.Report{r}))
 		require.NoError(t, report.Summary(&text, r, report.TextOptions{}))
 		o.lines += r.Lines.Read

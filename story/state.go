@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
+	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/present"
 )
@@ -62,8 +62,8 @@ func (w *Watch) StateSoFar() *State { return w.StateAfter(0) }
 
 // StateAfter is [Watch.StateSoFar] once the logs have been silent for some time. Complaints that should have been repeated by then
 // no longer count.
-func (w *Watch) StateAfter(silence time.Duration) *State {
-	if found := find.StateAfter(w.recorder(), silence); found != nil {
+func (w *Watch) StateAfter(nanoseconds int64) *State {
+	if found := find.StateAfter(w.recorder(), limit.Span(nanoseconds)); found != nil {
 		state := untold(found)
 		for _, group := range state.Health.Groups {
 			for k := range group.Alarms { // no summary follows that would give the steps

@@ -288,7 +288,7 @@ func (d *Driver) State() *story.State {
 	if d.live == nil || d.story == nil {
 		return nil
 	}
-	return d.story.StateAfter(d.live.silence())
+	return d.story.StateAfter(d.live.silence().Nanoseconds())
 }
 
 // silence returns for how long no line has come.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/assume"
@@ -153,7 +152,13 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
 		isObserver: w.IsObserver, untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
 	}
-	q.now = sync.OnceValue(func() *present.Cluster { return presentOf(w, skewed, 0) })
+	var now *present.Cluster
+	q.now = func() *present.Cluster {
+		if now == nil {
+			now = presentOf(w, skewed, 0)
+		}
+		return now
+	}
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil
 	q.gather(w)
 	for _, f := range finders {

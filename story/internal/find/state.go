@@ -2,7 +2,6 @@ package find
 
 import (
 	"slices"
-	"time"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
@@ -27,12 +26,12 @@ type Absence struct {
 }
 
 // presentOf resolves the names of the present. A live check has had no line for some time.
-func presentOf(w *record.Watch, skewed bool, silence time.Duration) *present.Cluster {
-	return present.Read(w, present.Setting{System: systemOf(w), Basis: basisOf(w), Skewed: skewed, Silence: limit.Span(silence)})
+func presentOf(w *record.Watch, skewed bool, silence limit.Span) *present.Cluster {
+	return present.Read(w, present.Setting{System: systemOf(w), Basis: basisOf(w), Skewed: skewed, Silence: silence})
 }
 
 // StateAfter returns how the cluster stands some time after the lines so far, or nil if they do not show that.
-func StateAfter(w *record.Watch, silence time.Duration) *State {
+func StateAfter(w *record.Watch, silence limit.Span) *State {
 	if !w.Printed {
 		return nil
 	}
