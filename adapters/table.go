@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
-	"github.com/tracecheck/tracecheck/internal/envelope"
+	"github.com/tracecheck/tracecheck/internal/ownlog/envelope"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/systems"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
-	"github.com/tracecheck/tracecheck/internal/names"
-	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/ownlog/names"
+	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )

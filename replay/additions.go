@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/hazards"
+	"github.com/tracecheck/tracecheck/internal/ruletopic"
 )
 
 func TestEachHazardCanBeSkipped(t *testing.T) {
@@ -15,7 +15,7 @@ func TestEachHazardCanBeSkipped(t *testing.T) {
 			names = append(names, k.hazard)
 		}
 	}
-	require.ElementsMatch(t, names, hazards.Names, "internal/hazards must list them all")
+	require.ElementsMatch(t, names, ruletopic.Hazards, "internal/ruletopic must list them all")
 	for _, r := range Rules() {
 		require.NotContains(t, names, r.Name, "--skip could not tell the rule from the hazard")
 	}

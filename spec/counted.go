@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 
 // A majority is worth only what its members have stored. A server may answer, crash, and come back without the entry or
 // the vote while its answer is still under way. That harms nobody, unless a commit or an election needs the answer.

@@ -3,7 +3,7 @@ package spec
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 )
 
 // Roles and elections: raft.tla Timeout and BecomeLeader, Raft §5.2.

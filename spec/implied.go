@@ -3,7 +3,7 @@ package spec
 import (
 	"cmp"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 )
 
 // Many programs log what a server does, and not the message that made it do so. In a whole run, the other servers' lines

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 
 // A trace often shows how long a log is, and not the terms of its entries. Whatever lines are missing, the log of a leader that
 // is shorter than an earlier commit index lacks a committed entry. This file gives the invariants the facts for that

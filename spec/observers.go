@@ -3,7 +3,7 @@ package spec
 import (
 	"cmp"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 )
 
 // Suffrage is a change of a server's right to vote that takes effect everywhere at once, without an entry in the log.

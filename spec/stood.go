@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 
 // Only a leader can change the log of a candidate, and a candidate that follows a leader has lost its election. So a winner has
 // the log with which it stood, whatever lines are missing in between. Many traces show that log only when the election begins,

@@ -1,6 +1,6 @@
 package mapping
 
-import "github.com/tracecheck/tracecheck/internal/draft"
+import "github.com/tracecheck/tracecheck/internal/ownlog/draft"
 
 // Scaffold returns a valid starter mapping for the lines of one log, with a row for each kind of them.
 func Scaffold(lines [][]byte) []byte {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
-	jsonlog "github.com/tracecheck/tracecheck/internal/envelope"
+	jsonlog "github.com/tracecheck/tracecheck/internal/ownlog/envelope"
 )
 
 var (

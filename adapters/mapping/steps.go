@@ -9,9 +9,9 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/conventions"
-	"github.com/tracecheck/tracecheck/internal/plain"
-	"github.com/tracecheck/tracecheck/internal/rows"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
+	"github.com/tracecheck/tracecheck/internal/ownlog/rows"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

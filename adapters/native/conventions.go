@@ -3,7 +3,7 @@ package native
 import (
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/fragment"
+	"github.com/tracecheck/tracecheck/internal/ownlog/fragment"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

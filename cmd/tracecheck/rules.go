@@ -14,8 +14,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/internal/hazards"
 	"github.com/tracecheck/tracecheck/internal/oldnames"
+	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -55,7 +55,7 @@ func ruleIDs(names []string) ([]string, error) {
 func skipIDs(names []string) ([]string, error) {
 	var rules, ofHazards []string
 	for _, name := range names {
-		if hazard := strings.ToLower(name); slices.Contains(hazards.Names, hazard) {
+		if hazard := strings.ToLower(name); slices.Contains(ruletopic.Hazards, hazard) {
 			ofHazards = append(ofHazards, hazard)
 		} else {
 			rules = append(rules, name)
@@ -80,13 +80,13 @@ func ruleNamed(name string) (*spec.Rule, error) {
 			finders = append(finders, r.ID)
 		}
 	}
-	if slices.Contains(hazards.Names, name) {
+	if slices.Contains(ruletopic.Hazards, name) {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and tracecheck help report explains it", name)}
 	}
 	if len(finders) > 0 {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a fault that the tests plant; it is found by %s", name, strings.Join(finders, ", "))}
 	}
-	return nil, exit{2, fmt.Errorf("unknown rule %q%s", name, suggest(name, append(known, hazards.Names...)))}
+	return nil, exit{2, fmt.Errorf("unknown rule %q%s", name, suggest(name, append(known, ruletopic.Hazards...)))}
 }
 
 func newExplain() *cobra.Command {

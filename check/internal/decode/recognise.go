@@ -10,7 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/userspec"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"

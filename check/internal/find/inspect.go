@@ -17,7 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
-	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
 )
 
 // file is an input, and what its inspection has shown.

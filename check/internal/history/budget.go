@@ -3,8 +3,8 @@ package history
 import (
 	"reflect"
 
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
 // docs/histories.md states these limits.

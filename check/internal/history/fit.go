@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
 // Many tests call their operations read and write, and are about no register. So a model that was only guessed must fit.

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/inorder"
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
 // object is one key, and the answer for it.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/assume"
-	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
 // If the operations of one client are put too early, it reads the future. If they are put too late, it watches the past.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
 // Models are the values of --model. In the two that are independent, each value is a pair of a key and a value.

@@ -5,10 +5,10 @@ import (
 	"math"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/spec"
 )
 

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/excerpt"
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
-	"github.com/tracecheck/tracecheck/internal/linear"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"github.com/tracecheck/tracecheck/internal/linear"
+	"github.com/tracecheck/tracecheck/check/internal/linear"
 )
 
 // teller puts a proof into words.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/find"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 )
 
 // folders finds the files that appear in followed folders.
@@ -103,7 +103,7 @@ func (fs *folders) add(file knownFile) bool {
 // Excepts reports whether a path is one that the run writes itself.
 func (f Folder) Excepts(path string) bool {
 	return slices.ContainsFunc(f.Except, func(own string) bool {
-		rel, err := filepath.Rel(pathname.Absolute(own), pathname.Absolute(path))
+		rel, err := filepath.Rel(logname.Absolute(own), logname.Absolute(path))
 		return err == nil && filepath.IsLocal(rel)
 	})
 }

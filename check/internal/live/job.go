@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -218,7 +218,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 // addFeed adds the feed of an input, which may be that of a saved cluster.
 func (c *liveCheck) addFeed(in *Input) *feed {
 	f := &feed{Input: in, logs: map[string]*liveLog{}}
-	if g := c.restored[pathname.Absolute(in.Path)]; g != nil {
+	if g := c.restored[logname.Absolute(in.Path)]; g != nil {
 		c.refuseEarlier(in.older, g.queue)
 		in.older = g.feed.older
 		f = g.feed

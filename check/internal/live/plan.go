@@ -9,9 +9,9 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -235,7 +235,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 		}
 	}
 	cluster.roster = rosterOf(set)
-	cluster.id = fmt.Sprintf("%x", sha256.Sum256([]byte(pathname.Absolute(logs[0].feed.Path)+cluster.roster)))[:8]
+	cluster.id = fmt.Sprintf("%x", sha256.Sum256([]byte(logname.Absolute(logs[0].feed.Path)+cluster.roster)))[:8]
 	if c.Store != nil {
 		if _, err := c.Store.LoadCluster(cluster.id, given); err != nil {
 			return err

@@ -10,10 +10,10 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 )
 
 // saveEvery is how often the states are saved.
@@ -110,7 +110,7 @@ func (t *liveTrace) clusterState() *drive.State {
 	for _, g := range t.logs {
 		f, m := g.feed, g.survey.Memory()
 		saved.Logs = append(saved.Logs, merge.SavedLog{
-			Path: pathname.Absolute(f.Path), Name: f.Name, Older: f.older, Server: g.queue.server,
+			Path: logname.Absolute(f.Path), Name: f.Name, Older: f.older, Server: g.queue.server,
 			Spot: f.spot(), Line: f.line, LastLine: g.last, Alone: g.alone != nil,
 			Head: g.head, Acting: m.Writers, Known: m.Known, Peers: m.Peers, Ties: m.Ties, First: m.First,
 		})
@@ -140,7 +140,7 @@ func (c *liveCheck) restoreClusters(inputs []*Input) error {
 			continue
 		}
 		followed := func(l merge.SavedLog) bool {
-			return slices.ContainsFunc(inputs, func(in *Input) bool { return pathname.Absolute(in.Path) == l.Path })
+			return slices.ContainsFunc(inputs, func(in *Input) bool { return logname.Absolute(in.Path) == l.Path })
 		}
 		taken := func(l merge.SavedLog) bool { return c.restored[l.Path] != nil }
 		if logs := state.Cluster.Logs; slices.ContainsFunc(logs, followed) && !slices.ContainsFunc(logs, taken) {

@@ -151,3 +151,11 @@ func CommonFolder(paths []string) string {
 	}
 	return folder
 }
+
+// Absolute returns one spelling for all paths of a file. Without a working directory, that is the path as it stands.
+func Absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		return full
+	}
+	return path
+}

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/lists"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 )
 
 // What the user states is never overruled. If the lines contradict it, the logs do not pass, and the report says why.
@@ -23,7 +23,7 @@ func (s Stated) Of(path string) string { return s[s.Key(path)] }
 func (s Stated) Key(path string) (best string) {
 	longest := -1
 	for key := range s {
-		if folder := pathname.Absolute(key); isWithin(pathname.Absolute(path), folder) && len(folder) > longest {
+		if folder := logname.Absolute(key); isWithin(logname.Absolute(path), folder) && len(folder) > longest {
 			best, longest = key, len(folder)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
-	"github.com/tracecheck/tracecheck/internal/names"
+	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/report"
 )
 

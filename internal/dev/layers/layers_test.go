@@ -33,7 +33,7 @@ const module = "github.com/tracecheck/tracecheck"
 var may = map[string][]string{
 	".":           {"check", "report"}, // the public package
 	"spec":        {},
-	"conventions": {}, // internal/conventions
+	"conventions": {}, // internal/ownlog/conventions
 	"ruletopic":   {}, // internal/ruletopic
 	"invariants":  {"spec"},
 	"replay":      {"invariants", "judge", "assume", "spec"},
@@ -42,25 +42,23 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                                       // internal/names
-	"fragment":    {"ingest"},                                               // internal/fragment
-	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},      // internal/plain, the adapter for plain JSON
-	"envelope":    {},                                                       // internal/envelope
-	"rows":        {"envelope", "names", "adapters", "ingest", "spec"},      // internal/rows
-	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"}, // internal/draft
+	"names":       {"ingest", "spec"},                                       // internal/ownlog/names
+	"fragment":    {"ingest"},                                               // internal/ownlog/fragment
+	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},      // internal/ownlog/plain, the adapter for plain JSON
+	"envelope":    {},                                                       // internal/ownlog/envelope
+	"rows":        {"envelope", "names", "adapters", "ingest", "spec"},      // internal/ownlog/rows
+	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"}, // internal/ownlog/draft
 	"adapters/*":  {"envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen
 	"recordjson":  {"spec"}, // internal/recordjson
-	"linear":      {},       // internal/linear
 	"skipped":     {},       // internal/skipped
+	"ownlog":      {},       // it has only doc.go, and each of its packages has a line here
 	"oldnames":    {},
-	"hazards":     {},
 	"census":      {}, // internal/census
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
 	"lists":       {},
-	"pathname":    {},
 	"prose":       {},                            // internal/prose
 	"systems":     {"spec"},                      // internal/systems
 	"advice":      {"systems", "spec", "assume"}, // internal/advice
@@ -68,7 +66,7 @@ var may = map[string][]string{
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
 	"report":      {"huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
-	"check":       {"plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
+	"check":       {"plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
@@ -86,7 +84,7 @@ var may = map[string][]string{
 	"story":         {"health", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {"docs", "manual",
-		"hazards", "cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
+		"cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
@@ -106,7 +104,7 @@ var may = map[string][]string{
 }
 
 // forAll are the rooms that every other one may import.
-var forAll = []string{"prose", "lists", "pathname", "conventions", "ruletopic", "census"}
+var forAll = []string{"prose", "lists", "conventions", "ruletopic", "census"}
 
 // standardOnly are the rooms that import nothing but the standard library and
 // what may says.
@@ -236,6 +234,7 @@ func room(dir string) string {
 		return "story/" + name
 	}
 	if top == "internal" {
+		below = strings.TrimPrefix(below, "ownlog/")
 		name, _, _ := strings.Cut(below, "/")
 		return name
 	}

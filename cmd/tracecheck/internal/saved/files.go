@@ -17,7 +17,6 @@ import (
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/pathname"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -56,7 +55,7 @@ func (fs *Files) Store() *check.Store {
 
 // folderOf returns the name of a file's folder. The digest is there because several folders may have a file of this name.
 func folderOf(path string) string {
-	sum := sha256.Sum256([]byte(pathname.Absolute(path)))
+	sum := sha256.Sum256([]byte(absolute(path)))
 	return fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])
 }
 
@@ -86,7 +85,7 @@ func (fs *Files) load(path string, given *check.Choice) (*check.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	fs.files[pathname.Absolute(path)] = f
+	fs.files[absolute(path)] = f
 	return fs.thaw(f), nil
 }
 
@@ -154,7 +153,7 @@ func (fs *Files) thaw(f *file) (state *check.State) {
 }
 
 func (fs *Files) save(path string, state *check.State) {
-	fs.put(fs.files[pathname.Absolute(path)], state)
+	fs.put(fs.files[absolute(path)], state)
 }
 
 // put saves a state. If the trace cannot be frozen at this line, the next call tries again.
@@ -180,7 +179,7 @@ func (fs *Files) put(f *file, state *check.State) {
 
 // ReportOnce prints a finding, unless an earlier run has.
 func (fs *Files) ReportOnce(r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
-	in := cmp.Or(fs.files[pathname.Absolute(f.Pos.Source)], fs.files[pathname.Absolute(ingest.PieceOf(f.Pos.Source).Log)])
+	in := cmp.Or(fs.files[absolute(f.Pos.Source)], fs.files[absolute(ingest.PieceOf(f.Pos.Source).Log)])
 	if in == nil {
 		return print(r, f)
 	}
@@ -197,7 +196,7 @@ func (fs *Files) Earlier(reports []*report.Report) (found bool) {
 		all := slices.Concat(slices.Collect(maps.Values(stored))...)
 		for _, r := range reports {
 			here := slices.DeleteFunc(slices.Clone(r.Findings), func(x *report.Finding) bool {
-				return pathname.Absolute(x.Pos.Source) != path && pathname.Absolute(ingest.PieceOf(x.Pos.Source).Log) != path
+				return absolute(x.Pos.Source) != path && absolute(ingest.PieceOf(x.Pos.Source).Log) != path
 			})
 			all = slices.DeleteFunc(all, func(v storedViolation) bool { return v.among(here) })
 			if len(here) > 0 && r.ExitCode() == 1 {
@@ -211,4 +210,12 @@ func (fs *Files) Earlier(reports []*report.Report) (found bool) {
 		}
 	}
 	return found
+}
+
+// absolute returns one spelling for all paths of a file. Without a working directory, that is the path as it stands.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		return full
+	}
+	return path
 }

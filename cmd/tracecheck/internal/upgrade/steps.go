@@ -103,6 +103,7 @@ var Steps = []freeze.Step{
 	{Type: "invariants.leaderCompleteness", Do: commitIndexesByTerm},
 	// What a pass has checked follows from the rules.
 	freeze.Drop("internal/conventions.Row", "Shows"),
+	{Do: func(n *freeze.Node) { n.Type = TypeAfter93d79f12(n.Type) }},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
@@ -118,6 +119,16 @@ var renamedTypes = map[string]string{
 	"adapters/hashicorpwrapped.place": "adapters/hashicorpwrapped.lastLine",
 	"replay.stranger":                 "replay.unknownName",
 }
+
+// TypeAfter93d79f12 returns the name that a saved type of that release has in the next one.
+func TypeAfter93d79f12(name string) string {
+	return ofOwnLog.Replace(name)
+}
+
+var ofOwnLog = strings.NewReplacer(
+	"internal/plain.", "internal/ownlog/plain.", "internal/names.", "internal/ownlog/names.",
+	"internal/rows.", "internal/ownlog/rows.", "internal/conventions.", "internal/ownlog/conventions.",
+)
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
 var NumberedStatic = regexp.MustCompile(`^(adapter|tables) \d+ `)
