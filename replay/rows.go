@@ -30,7 +30,7 @@ func (c *Checker) noteRows(s *Summary) {
 		}
 	}
 	if unfitted != nil {
-		s.note("rows", "no line fits "+prose.Choose(len(unfitted), "the row for ", "the rows for ")+prose.List(unfitted))
+		s.note("rows", "no line matches "+prose.Choose(len(unfitted), "the row for ", "the rows for ")+prose.List(unfitted))
 	}
 	if servers := serversOf(c.groups); servers != nil {
 		s.note("rows", "they have found the "+prose.Choose(len(servers), "server ", "servers ")+prose.List(servers))

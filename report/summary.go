@@ -442,7 +442,7 @@ func tooLittle(r *Report) string {
 func nothingChecked(r *Report) string {
 	switch {
 	case r.hasRows() && r.Lines.Checked == 0:
-		return fmt.Sprintf("no row of the mapping fits a line (%s read)", prose.Plural(r.Lines.Read, "line"))
+		return fmt.Sprintf("no row of the mapping matches a line (%s read)", prose.Plural(r.Lines.Read, "line"))
 	case len(r.Head()) > 0 || r.nextStep() != "":
 		return "these lines show what happened, but no rule could check them"
 	case r.foreign():

@@ -110,7 +110,7 @@ func (w *timeline) rows() {
 		w.row(row)
 	}
 	if w.folded > 0 {
-		w.printf("\nWhat follows from the incidents is left out (%s); --all shows it.\n", prose.Plural(w.folded, "row"))
+		w.printf("\nWhat follows from the incidents is left out (%s); --all shows it.\n", prose.Plural(w.folded, "line"))
 	}
 }
 

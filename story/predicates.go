@@ -175,7 +175,7 @@ func forcing(d find.Forcing) string {
 func restore(d find.Restore) string {
 	switch {
 	case d.Unequal:
-		return "were not restored from the same snapshot, so they hold different data. Raft does not notice that, and does not mend it"
+		return "were not restored from the same snapshot, so they hold different data. Raft does not notice that, and does not fix it"
 	case d.RanOn != "":
 		return "restored a snapshot while " + phrase.Subject(d.RanOn) + " ran on in the old cluster: their data may differ"
 	}

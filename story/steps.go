@@ -56,7 +56,7 @@ var taskWords = [find.Tasks]string{
 	find.CompareMembers: "check that all servers now list the same members and the same leader, " +
 		"and copy their data directories before you change anything else",
 	find.AgeOfSnapshot:    "find out when the snapshot was taken, and which clients wrote after that. Keep any copy of the old data directories",
-	find.WhyRestoredAlone: "find out what the restore was meant to do. It is for all members together, and cannot mend a single one{manual}",
+	find.WhyRestoredAlone: "find out what the restore was meant to do. It is for all members together, and cannot fix a single one{manual}",
 	find.KeepSnapshots: "keep all snapshots, and take a new one of each member before any is restarted or replaced. " +
 		"Find out which clients have written since{manual}",
 	find.KeepRolledBack: "find out whether clients wrote without waiting for a majority, and keep what the server saved of these writes",
@@ -72,7 +72,7 @@ var taskWords = [find.Tasks]string{
 	find.WhyEnded:      "find out why {server} ended: its exit status, its supervisor, the journal of its host",
 	find.AskSupervisor: "the collector dropped lines of this log, and a shutdown message may be among them: ask the supervisor of {server}",
 	find.GetEarlierLog: "an earlier part of the log of {server} would show whether it was told to stop",
-	find.MendError:     "mend what the error names before you restart it; the lines around it may say more",
+	find.MendError:     "fix what the error names before you restart it; the lines around it may say more",
 	find.WhyPaused:     causesOfPause + "{server}",
 	find.WhyPausedOrCutOff: causesOfPause + "{server}. Look at its network too: " +
 		"a leader of older releases of Kafka is just as silent when it is cut off",

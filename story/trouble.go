@@ -65,7 +65,7 @@ func (s *Story) troubled(m *Moment) string {
 	case !over.Known():
 		return x + " " + text
 	case c.Repair != spec.NoRepair:
-		return x + " said that it " + text + ". That was mended" + phrase.ClockAt("at", over, m.Place)
+		return x + " said that it " + text + ". That was fixed" + phrase.ClockAt("at", over, m.Place)
 	}
 	return x + " at first " + text
 }

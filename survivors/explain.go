@@ -235,7 +235,7 @@ func (r *Result) explainChoice(s *sentences) {
 			}
 		case r.Plan.Advice == Restore && max(d.Last().Index, d.Beyond.Index) <= kept:
 		case d.Last().after(from.Last()) || d.Beyond.after(from.Last()):
-			s.say("%s has more, but is not fit to be started. Keep its copy: the rest may be saved from it.", d.Name)
+			s.say("%s has more, but must not be started. Keep its copy: the rest may be saved from it.", d.Name)
 		case len(d.Damage) > 0 && from.Last().after(d.Last()):
 			s.say("%s may have more behind its damage. Keep its copy: the rest may be saved from it.", d.Name)
 		}

@@ -57,7 +57,7 @@ var standIns = []struct{ when, names, sample string }{
 	{"hashicorp.md", "- vault.log", bookConsul},
 	{"kraft.md", "- server.log", bookNodes + "node1.log.gz"},
 	{"", "- trace.ndjson traces/", "etcd-raft/replication/trace.ndjson"},
-	{"", "states.ndjson", "json/term-lost/trace.ndjson"},
+	{"", "states.ndjson", "../cmd/tracecheck/testdata/book/states.ndjson"},
 	{"", "test.json", "etcd-raft/go-test-json/trace.json"},
 	{"", "raft.log", bookConsul},
 	{"", "test.log", "rows/healthy/trace.log"},

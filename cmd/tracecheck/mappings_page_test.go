@@ -28,7 +28,7 @@ violation from the second kind says so, and its samples are synthetic.
 
 The tables list the lines that are steps. ‹name› is a captured value, and ( | ) marks alternatives. A claim is about the
 server that acts, before or after the step; the rest are fields of a message or of an entry. A line that looks like a vote
-or an election and fits no pattern counts as *unrecognised*, so a change of wording shows.
+or an election and matches no pattern counts as *unrecognised*, so a change of wording shows.
 
 | mapping | reads | tested against |
 | --- | --- | --- |

@@ -33,7 +33,7 @@ func newTimeline(in *interrupt) *cobra.Command {
 		Use:   "timeline FILE…",
 		Short: "Show what happened in a run: elections, starts, stops, and why",
 		Long: `Timeline reads traces as check does, and shows what happened in them: first in a few
-sentences, then a row for each election, start and stop, with a lane for each server.
+sentences, then a line for each election, start and stop, with a lane for each server.
 
   ◆ ◇     an election, won or not; ● a vote that was given, ✗ one that was rejected
   ┃ │ ┆   leads, follows, campaigns; no line: nothing is known
@@ -44,7 +44,7 @@ The lines of a violation are numbered. A sentence says only what stays true if l
 the logs of some servers are missing.
 
 --from and --to take a line, a time of day or a time. All times are UTC. For a run with
-many elections, you get a strip of who led when, and one row for each storm; --all shows every row.`,
+many elections, you get a strip of who led when, and one line for each storm; --all shows them all.`,
 		Example: `  tracecheck timeline n1.log n2.log n3.log
   tracecheck timeline --from 05:38:30 --to 05:39:10 logs/`,
 		RunE: func(c *cobra.Command, args []string) error { return f.run(in, c, args) },
@@ -56,7 +56,7 @@ many elections, you get a strip of who led when, and one row for each storm; --a
 	f.reader.addFieldFlags(fl)
 	fl.StringVar(&f.from, "from", "", "begin at this line or time")
 	fl.StringVar(&f.to, "to", "", "end at this line or time")
-	fl.BoolVar(&f.all, "all", false, "show every row: also what follows from an incident, and each election of a storm")
+	fl.BoolVar(&f.all, "all", false, "show every line: also what follows from an incident, and each election of a storm")
 	fl.StringArrayVar(&f.groups, "group", nil, "show only this Raft group, by its name in reports")
 	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is a log of server NAME; may repeat, also with one NAME. Without --cluster, all files then belong to one cluster")
 	fl.StringArrayVar(&f.clusters, "cluster", nil, clusterUsage)

@@ -215,7 +215,7 @@ var Kafka = &System{
 				"but no topic with that ID was found", "but no partition with that id was found", "no broker registration found for that id",
 				"no broker registration with that epoch found", "no acl with that ID found",
 			},
-			Next:     "a record does not fit the metadata before it: copy __cluster_metadata-0 of all nodes, and check the copies together",
+			Next:     "a record does not match the metadata before it: copy __cluster_metadata-0 of all nodes, and check the copies together",
 			Versions: "3.6 to 3.9",
 			Built:    `java.lang.RuntimeException: Found duplicate TopicRecord for orders with topic ID EsUA7Qt4eRBftGrw8kaAhw`,
 		},

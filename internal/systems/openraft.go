@@ -23,7 +23,7 @@ var Openraft = &System{
 			Text:    "inverted log order",
 			Pattern: `inverted log order.*store is corrupted`,
 			Rule:    LogDamaged, Repair: spec.RepairMember,
-			Means:    "the log of this server does not fit what it has applied or purged",
+			Means:    "the log of this server does not match what it has applied or purged",
 			Versions: "0.10",
 			Built:    `inverted log order in log store: last_log_id(T1-N1.5) < last_purged_log_id(T1-N1.9); the log store is corrupted`,
 		},

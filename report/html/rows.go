@@ -99,7 +99,7 @@ func shorten(rows []report.Row) []report.Row {
 	})
 	first := rows[from]
 	gap := report.Row{At: first.At, Time: first.Time, Pos: first.Pos}
-	gap.Text = fmt.Sprintf("%d rows are left out here; tracecheck timeline prints them all", to-from-len(findings))
+	gap.Text = fmt.Sprintf("%d lines are left out here; tracecheck timeline prints them all", to-from-len(findings))
 	return slices.Concat(rows[:from], []report.Row{gap}, findings, rows[to:])
 }
 

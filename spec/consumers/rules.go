@@ -33,7 +33,7 @@ var (
 		Doc: "A partition is known to be older than the assignment if that has a higher one of its topic. If the metadata log shows that the topic was never deleted, " +
 			"it is also enough that the group has owned it before, or that the topic was created with it and another of its partitions is assigned. " +
 			"Only checked for the assignors that come with Kafka. cooperative-sticky may leave a partition without an owner for one generation. " +
-			"An assignment counts only if it is the last one, or has lasted for a minute: some clients first join without metadata, and mend that at once.",
+			"An assignment counts only if it is the last one, or has lasted for a minute: some clients first join without metadata, and fix that at once.",
 		Breaks:  "generation 7 assigns orders-0 and orders-2, and nobody gets orders-1",
 		Allowed: "generation 7 assigns orders-0 and orders-1; orders-2 is added afterwards",
 		Causes:  "an assignor that drops a partition, a leader of the group with outdated metadata",

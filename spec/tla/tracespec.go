@@ -85,7 +85,7 @@ func Validate(m *syntax.Module, o Options, log []value.Value) (*Validation, erro
 		v.Unsure = "the specification may allow the line if a CHOOSE picks another value"
 		return v, nil
 	case isAllowed && needsAll:
-		every.Unsearched = "the log fits only some of the values that a CHOOSE may pick, and TLC may pick another"
+		every.Unsearched = "the log matches only some of the values that a CHOOSE may pick, and TLC may pick another"
 	}
 	return every, nil
 }

@@ -90,9 +90,9 @@ func (r *reading) misfit(m model, hasInitial bool) string {
 	})
 	switch {
 	case odd != nil:
-		return fmt.Sprintf("no model fits: the %s in %s finds %s, but each write has %s", odd.by.f, r.place(odd.by.end), shapeOf(odd.value), shapes[0])
+		return fmt.Sprintf("no model matches: the %s in %s finds %s, but each write has %s", odd.by.f, r.place(odd.by.end), shapeOf(odd.value), shapes[0])
 	case composite != nil && !foundWritten:
-		return fmt.Sprintf("no model fits: no read returns anything that a write has written; see %s", r.place(composite.by.end))
+		return fmt.Sprintf("no model matches: no read returns anything that a write has written; see %s", r.place(composite.by.end))
 	case !foundAny && answerField != "":
 		return fmt.Sprintf("every read has the value nil, and its answer seems to be under %q; record it under \"value\"", answerField)
 	}

@@ -103,7 +103,7 @@ func whyOneServer(a, b *Log) string {
 			return fmt.Sprintf("both call their server %s, as two runs of one configuration would too", name)
 		}
 	}
-	return "their names and times fit, but their lines do not give the server the same id"
+	return "their names and times match, but their lines do not give the server the same id"
 }
 
 // oneCluster returns the guess that some servers belong to the cluster of the main ones.

@@ -54,7 +54,7 @@ func TestManyElections(t *testing.T) {
 	}
 	appears(t, ctx, "#strip .leader")
 	holds(t, ctx, "the strip is small", `document.getElementById("strip").innerHTML.length < 50000`)
-	holds(t, ctx, "the list says what it leaves out", `document.getElementById("story").textContent.includes("rows are left out")`)
+	holds(t, ctx, "the list says what it leaves out", `document.getElementById("story").textContent.includes("lines are left out")`)
 	shot(t, ctx, "many-elections")
 }
 

@@ -202,7 +202,7 @@ func parseTemplate(n ast.Node, paths *paths) (t template, err error) {
 		return t, err
 	}
 	if t.fields, err = parseFields(n, ""); err == nil && t.fields == nil {
-		err = errorAt(n, "this would fit every line; name at least one key")
+		err = errorAt(n, "this would match every line; name at least one key")
 	}
 	keys := ""
 	for i := range t.fields {

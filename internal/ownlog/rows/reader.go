@@ -106,7 +106,7 @@ func (r *Reader) readStep(t Trace, row *row, text string, a *spec.Action) (out a
 	}
 	writer := r.writerOf(t.Table, named)
 	if writer == "" {
-		return mistake(row, server, "", "no hole names the server of this line; add {server} to the row, or let every fit the line")
+		return mistake(row, server, "", "no hole names the server of this line; add {server} to the row, or let every match the line")
 	}
 	g := r.Group(t, v.text[group])
 	r.followOrigins(t)
