@@ -187,5 +187,5 @@ func (u *Unseen) howToDeclare() string {
 	case u.hasGaps:
 		return ""
 	}
-	return "if the cluster starts empty and every step has a line, also a step down to follower, add --whole-run" + u.voters
+	return "add --whole-run" + u.voters + " (only if the cluster starts empty and every step has a line, also a step down to follower)"
 }
