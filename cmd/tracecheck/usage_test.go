@@ -52,7 +52,7 @@ func TestHintsNameTopics(t *testing.T) {
 		require.NotRegexp(t, `\]\([\w./-]+\.md|<!--`, out, topic)
 		texts = append(texts, out)
 	}
-	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*(?:\.schema\.json|\.(?:yaml|go|py))?)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
+	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*(?:\.schema\.json|\.(?:yaml|go|py|rs|ts))?)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
 	require.NotEmpty(t, hints)
 	for _, hint := range hints {
 		require.Contains(t, helpTopics(root), hint[1])

@@ -84,7 +84,9 @@ func PlainAnswerFits(want, got string, isOnlyLine bool) bool {
 
 // hasAllValues reports whether an answer has the wanted step and all wanted values. Later releases read more values of a line.
 func hasAllValues(want, got string) bool {
-	isNoNews := func(word string) bool { return !strings.Contains(word, "=") || slices.Contains(strings.Fields(want), word) }
+	isNoNews := func(word string) bool {
+		return !strings.Contains(word, "=") || slices.Contains(strings.Fields(want), word)
+	}
 	kept := slices.DeleteFunc(strings.Fields(got), func(word string) bool { return !isNoNews(word) })
 	return slices.Equal(kept, strings.Fields(want))
 }

@@ -152,6 +152,7 @@ func linkedByRaft(servers []*Server, twins bool) partition {
 		linkByHashes(d, p)
 		linkByGroups(servers, p)
 		linkByDerivedID(d, p)
+		linkByMutualNames(servers, p)
 	}
 	return p
 }
@@ -218,6 +219,28 @@ func linkByDerivedID(d *directory, p partition) {
 				p.join(i, other)
 			} else if len(id) >= randomID {
 				first[id] = i
+			}
+		}
+	}
+}
+
+// linkByMutualNames links the logs of a user's own program that name each other's servers at the same time. Such a program lists its
+// members on lines that no adapter knows.
+func linkByMutualNames(servers []*Server, p partition) {
+	isOwn := func(s *Server) bool {
+		return s.Adapter() != nil && s.Adapter().OwnLog && s.sum.namesItself() && s.dated() && !s.isStretch
+	}
+	names := func(s, other *Server) bool {
+		mentioned := newDirectory([]*Server{other}).mentions(s)
+		return slices.ContainsFunc(other.sum.raftNames(), func(name string) bool {
+			_, isMentioned := mentioned[name]
+			return isMentioned && !plainNumber.MatchString(name) && !slices.Contains(s.called(), name)
+		})
+	}
+	for i, a := range servers[:min(len(servers), fewServers)] {
+		for j, b := range servers[:i] {
+			if isOwn(a) && isOwn(b) && a.sharesTime(b) && names(a, b) && names(b, a) {
+				p.join(i, j)
 			}
 		}
 	}

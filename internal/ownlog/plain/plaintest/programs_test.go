@@ -19,7 +19,6 @@ const programs = "../../../../samples/json/programs/"
 var openRuns = map[string]string{
 	"justin0u0-raft/bad-commit-no-quorum": "this breaks C01",
 	"raft-consensus/bad-forgets-term":     "P02",
-	"sumimakito-raft/bad-own-two-leaders": "I01", // only their names suggest that its files are of one cluster
 	"leifdb/bad-votes-twice":              "I01",
 }
 
