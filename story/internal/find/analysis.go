@@ -253,8 +253,6 @@ func (all events) sort() { slices.SortStableFunc(all, byTime) }
 
 func byTime(a, b *event) int { return cmp.Compare(a.at(), b.at()) }
 
-func byTimeOf(a, b record.Place) int { return cmp.Compare(a.Time, b.Time) }
-
 // file puts an event into the lists of the servers that it is about.
 func (e *event) file() {
 	by, peer := e.by, e.peer
