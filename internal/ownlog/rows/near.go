@@ -55,7 +55,7 @@ func (r *Reader) noteShadowed(t Trace, matched *row, rec *ingest.Record) {
 		return
 	}
 	for _, row := range t.rows[:matched.number] {
-		isOpen := !all.List[row.number].Fitted && all.Misses[row.number].Ref == 0
+		isOpen := !all.List[row.number].Fitted && all.Misses[row.number].Ref == 0 && (row.text == nil || row.wording.isTelling())
 		if isOpen && r.hasAllWords(&row.template) && !r.line.namesOtherServer(t.Table, &row.template) {
 			r.noteMiss(t, row.number, &row.template, rec)
 		}

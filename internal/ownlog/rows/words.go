@@ -106,10 +106,13 @@ func (w *wording) isAllIn(s *said, isName func(string) bool) bool {
 	return w.phrases != nil && (w.hasOpenEnd || strings.HasSuffix(words, w.phrases[len(w.phrases)-1])) && !slices.ContainsFunc(w.choices, lacksWord)
 }
 
+// isTelling is false for a pattern of a few letters, which too many lines have.
+func (w *wording) isTelling() bool { return w.letters >= 4 }
+
 // isNearlyIn reports whether some words have three quarters of the pattern's letters, or all of its many words but one. A word may
-// have a typo, or a blank too many or too few. Another role or another result makes it another line.
+// have a typo, or a blank too many or too few. Another role or another result makes it another line, and so do three other words.
 func (w *wording) isNearlyIn(s *said) bool {
-	const many = 4
+	const many, mostLacking = 4, 2
 	lacking, lackingLetters := make([]string, 0, many), 0
 	for _, word := range w.words {
 		if strings.Contains(s.joined, word) || slices.ContainsFunc(s.each, func(other string) bool { return isTypo(word, other) }) {
@@ -121,7 +124,7 @@ func (w *wording) isNearlyIn(s *said) bool {
 		lackingLetters += len(word)
 	}
 	hasMost := 4*lackingLetters <= w.letters || len(w.words) >= many && 2*lackingLetters < w.letters
-	return w.words != nil && hasMost && !slices.ContainsFunc(lacking, role.knows) && !slices.ContainsFunc(lacking, voteGranted.knows)
+	return w.isTelling() && len(lacking) <= mostLacking && hasMost && !slices.ContainsFunc(lacking, role.knows) && !slices.ContainsFunc(lacking, voteGranted.knows)
 }
 
 // isTypo reports whether two longer words differ in one letter, or in the order of two. It is much faster than an edit distance.
