@@ -27,7 +27,7 @@ func TestRecordersWithLibraries(t *testing.T) {
 		{"steps in Rust", "cargo run --quiet -- steps", "conforms", 0},
 		{"the hook in Rust", "cargo run --quiet -- hook", ofHook, 1},
 		{"the hook in Java", "mvn -q dependency:copy -Dartifact=com.google.code.gson:gson:2.11.0 -DoutputDirectory=. && " +
-			"javac -cp gson-2.11.0.jar -Xlint:all -Werror -d . hooks/Hook.java TwoFaults.java && java -cp .:gson-2.11.0.jar TwoFaults", ofHook, 1},
+			"javac -cp gson-2.11.0.jar -Xlint:all,-classfile -Werror -d . hooks/Hook.java TwoFaults.java && java -cp .:gson-2.11.0.jar TwoFaults", ofHook, 1},
 		{"the hook in TypeScript", "npm install --silent --no-save --prefix . typescript@7.1.2 @types/node@20 && " +
 			"npx tsc --strict --types node --module nodenext twofaults.ts && node twofaults.js", ofHook, 1},
 		{"etcd with zap", "go mod init example.com/mine && go get go.etcd.io/raft/v3@v3.6.0 go.uber.org/zap@v1.27.0 && " +
