@@ -83,7 +83,7 @@ func (l *Decoder) Skimming(every time.Duration) ingest.Skim {
 	words := l.skimmed.Words()
 	how := ingest.Skim{Words: words, Following: words.Following, Every: every}
 	if l.warnings != nil {
-		how.Keeper = &unexplained.Keeper{}
+		how.Keeper = &unexplained.Keeper{Ration: unexplained.Ration{IsLimited: l.warnings.Ration.IsLimited}}
 	}
 	return how
 }

@@ -16,6 +16,7 @@ type floods struct {
 
 	previous uint64 // the key of the last line that was seen; 0 if that was a step or a warning
 	unseen   uint64 // how many lines were skipped since then
+	offered  uint64 // how many lines were not skipped
 }
 
 type candidate struct {
@@ -36,6 +37,11 @@ const (
 
 // see counts a line that is no warning. The lines that were skipped before it count half for it, and half for the one before them.
 func (f *floods) see(line []byte, levelEnd int, ref spec.Ref) {
+	const enough, thenOneIn = 2000, 31 // a prime, so that it keeps no step with a log that repeats itself
+	if f.offered++; f.offered > enough && f.offered%thenOneIn != 0 {
+		f.unseen++
+		return
+	}
 	weight := 2 + f.unseen
 	f.interrupt()
 	if len(line) == 0 || line[0] <= ' ' { // it continues a message

@@ -11,6 +11,8 @@ import (
 
 // Tally counts the unexplained warnings and errors of one log. It must see every line, in order. A nil Tally counts nothing.
 type Tally struct {
+	Ration Ration
+
 	levels levels
 	groups map[uint64]*group
 	opened uint64 // how many groups there have been
@@ -82,7 +84,9 @@ func (t *Tally) See(line []byte, ref spec.Ref) {
 	}
 	if level, end := t.levels.of(line); level > calm {
 		t.floods.interrupt()
-		t.count(line, ref, level, messageOf(line, end))
+		if t.Ration.admits(level) {
+			t.count(line, ref, level, messageOf(line, end))
+		}
 	} else {
 		t.floods.see(line, end, ref)
 	}
@@ -91,6 +95,8 @@ func (t *Tally) See(line []byte, ref spec.Ref) {
 // Keeper picks the lines that a tally needs from those that skimming skips: warnings and errors, what may continue them, and a sample
 // of the rest.
 type Keeper struct {
+	Ration Ration
+
 	levels       levels
 	afterWarning bool
 	sampler      sampler
@@ -100,7 +106,7 @@ type Keeper struct {
 func (k *Keeper) Keep(line []byte, first bool) bool {
 	level, _ := k.levels.of(line)
 	mayContinue := level == noLevel && (first || k.afterWarning)
-	k.afterWarning = level > calm
+	k.afterWarning = level > calm && k.Ration.admits(level)
 	return k.afterWarning || mayContinue || k.sampler.picks()
 }
 
@@ -200,4 +206,20 @@ func (t *Tally) atStarts(g *group) bool {
 		return t.lines > longLog && g.line <= startLines && g.count <= fewStarts
 	}
 	return g.running == 0
+}
+
+// A Ration ends the tally of warnings after the first ones. An application may log most of its lines as warnings, and to group them
+// all would take longer than the check. Errors are always counted. The zero value admits everything.
+type Ration struct {
+	IsLimited bool
+	warnings  int
+}
+
+func (r *Ration) admits(l level) bool {
+	const most = 10_000
+	if l == warning && r.IsLimited {
+		r.warnings++
+		return r.warnings <= most
+	}
+	return true
 }
