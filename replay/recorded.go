@@ -48,7 +48,9 @@ func (e evidence) when(holds bool) evidence {
 // isOwnRecording reports whether the author of the Raft has chosen the lines of a group, and so can add to them.
 func (t *trial) isOwnRecording() bool {
 	g := t.group
-	return t.calls || g.Protocol == nil && !g.Epochs && (g.Recorded || g.Implied != 0 || g.Plain)
+	isOfRaft := g.Protocol == nil && !g.Epochs
+	hasOwnLines := g.Recorded || g.Implied != 0 || g.Plain
+	return t.calls || isOfRaft && hasOwnLines
 }
 
 // record notes what a step shows, after it has been replayed.

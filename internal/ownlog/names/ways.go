@@ -37,7 +37,8 @@ func IsOfCalls(line gjson.Result) bool {
 			hasRequest = hasRequest || v.IsObject() && slices.Contains(RequestKeys, simple)
 		}
 	}
-	return hasReceiver && hasRequest || isAdded && !isEvent && !IsState(line)
+	isCall := hasReceiver && hasRequest
+	return isCall || isAdded && !isEvent && !IsState(line) // an event or a state may have a key such as "config" too
 }
 
 // IsState reports whether a line has a term together with another variable of a server. They may be in an object of their own.

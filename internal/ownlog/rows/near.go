@@ -63,7 +63,8 @@ func (r *Reader) noteShadowed(t Trace, matched *row, rec *ingest.Record) {
 	for i := range t.every {
 		common, miss := &t.every[i], &all.Misses[len(t.rows)+i]
 		isNeeded := matched.act != nil && (common.holes() == 0 || common.holes()&^r.filled() != 0)
-		if isNeeded && !miss.IsRight && miss.Ref == 0 && (common.wording.words == nil || r.isNearlyOf(common)) {
+		isOpen := !miss.IsRight && miss.Ref == 0
+		if isNeeded && isOpen && (common.wording.words == nil || r.isNearlyOf(common)) {
 			r.noteMiss(t, len(t.rows)+i, common, rec)
 		}
 	}

@@ -124,7 +124,11 @@ func (w *wording) isNearlyIn(s *said) bool {
 		lackingLetters += len(word)
 	}
 	hasMost := 4*lackingLetters <= w.letters || len(w.words) >= many && 2*lackingLetters < w.letters
-	return w.isTelling() && len(lacking) <= mostLacking && hasMost && !slices.ContainsFunc(lacking, role.knows) && !slices.ContainsFunc(lacking, voteGranted.knows)
+	if !w.isTelling() || len(lacking) > mostLacking || !hasMost {
+		return false
+	}
+	meansOtherStep := slices.ContainsFunc(lacking, role.knows) || slices.ContainsFunc(lacking, voteGranted.knows)
+	return !meansOtherStep
 }
 
 // isTypo reports whether two longer words differ in one letter, or in the order of two. It is much faster than an edit distance.

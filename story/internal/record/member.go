@@ -132,7 +132,9 @@ func (m *Member) see(o *Observation) {
 func (m *Member) carriesOn(o *Observation) bool {
 	isContact := o.Kind == HeardOthers || o.Kind == ReachedPeer
 	after := Between(m.Ending.Place, o.Place)
-	return isContact && after > limit.Settling || !m.Ending.Guessed && !o.EndsProcess() && o.Group != nil && o.Kind != RaftStarted && after > 2*limit.Shutdown
+	isOfRunningRaft := !o.EndsProcess() && o.Group != nil && o.Kind != RaftStarted
+	outlastsShutdown := !m.Ending.Guessed && isOfRunningRaft && after > 2*limit.Shutdown
+	return isContact && after > limit.Settling || outlastsShutdown
 }
 
 func (m *Member) starts(o *Observation) {
