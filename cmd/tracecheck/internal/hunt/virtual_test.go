@@ -265,18 +265,26 @@ func TestCorrectRaftPassesOnTheVirtualClock(t *testing.T) {
 	require.Equal(t, *runs+1, r.runs)
 }
 
-// TestSeedGivesOneHunt: with this seed, the finding comes so late that its run has the lessons of other runs than the first.
+// TestSeedGivesOneHunt takes the first seed whose finding comes so late that its run has the lessons of other runs than the first.
+// Which seed that is changes with the walk.
 func TestSeedGivesOneHunt(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it searches for seconds; make test-long runs it")
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	options := Options{Durable: true, Seed: 1, maxRuns: 200}
 	huntWith := func(workers int) result {
 		runtime.GOMAXPROCS(workers)
-		return huntFor(t, virtualToy(toyraft.VoteNotStored), Options{Durable: true, Seed: 3, maxRuns: 200})
+		return huntFor(t, virtualToy(toyraft.VoteNotStored), options)
 	}
-	one, many := huntWith(1), huntWith(12)
-	require.Greater(t, one.runs, window(0)+1)
+	many := huntWith(12)
+	for many.runs <= window(0)+1 {
+		options.Seed++
+		require.LessOrEqual(t, options.Seed, uint64(30), "every seed finds this bug early, so the test needs a rarer one")
+		many = huntWith(12)
+	}
+	t.Logf("seed %d finds the bug in run %d", options.Seed, many.runs)
+	one := huntWith(1)
 	require.Equal(t, one.tally, many.tally)
 	require.Equal(t, contents(t, one.Script), contents(t, many.Script))
 	require.Equal(t, contents(t, one.Trace), contents(t, many.Trace))
