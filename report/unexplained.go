@@ -24,6 +24,9 @@ type Unexplained struct {
 	First   Position
 	Time    int64 // of the first line, in nanoseconds since 1970; 0 if it has none
 
+	// AtLeast says that there may be more lines than Count, because a log had so many warnings that they were sampled.
+	AtLeast bool
+
 	// Ordinary says that it probably means nothing: healthy starts print it, or it follows from an incident.
 	Ordinary bool
 }
@@ -47,12 +50,16 @@ func (u *Unexplained) Sentence() string {
 	}
 	what := map[string]string{"warning": "the warning", "error": "the error", "fatal": "the fatal error"}[u.Level]
 	text := fmt.Sprintf(`%s logged %s "%s"`, u.who(), what, u.Text)
-	if u.Count == 2 {
-		text += " twice"
-	} else if u.Count > 2 {
-		text += " " + prose.Thousands(u.Count) + " times"
+	if u.Count < 2 {
+		return text
 	}
-	return text
+	if u.AtLeast {
+		text += " at least"
+	}
+	if u.Count == 2 {
+		return text + " twice"
+	}
+	return text + " " + prose.Thousands(u.Count) + " times"
 }
 
 func (u *Unexplained) who() string {
@@ -139,6 +146,7 @@ type unexplainedDocument struct {
 	Message  string   `json:"message"`
 	Servers  []string `json:"servers,omitempty"`
 	Count    uint64   `json:"count"`
+	AtLeast  bool     `json:"atLeast,omitempty"`
 	Position Position `json:"position"`
 	Time     string   `json:"time,omitempty"`
 	Ordinary bool     `json:"ordinary"`
@@ -147,7 +155,7 @@ type unexplainedDocument struct {
 
 func (r *Report) unexplainedDocuments() (all []unexplainedDocument) {
 	for _, u := range r.Unexplained {
-		all = append(all, unexplainedDocument{u.Level, u.Text, u.Servers, u.Count, u.First, u.when(time.RFC3339Nano), u.Ordinary, r.located(&u)})
+		all = append(all, unexplainedDocument{u.Level, u.Text, u.Servers, u.Count, u.AtLeast, u.First, u.when(time.RFC3339Nano), u.Ordinary, r.located(&u)})
 	}
 	return all
 }

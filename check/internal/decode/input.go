@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -83,7 +82,7 @@ func (l *Decoder) Skimming(every time.Duration) ingest.Skim {
 	words := l.skimmed.Words()
 	how := ingest.Skim{Words: words, Following: words.Following, Every: every}
 	if l.warnings != nil {
-		how.Keeper = &unexplained.Keeper{Ration: unexplained.Ration{IsLimited: l.warnings.Ration.IsLimited}}
+		how.Keeper = l.warnings.Keeper()
 	}
 	return how
 }

@@ -89,7 +89,7 @@ func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decode
 		l.duplicates = &duplicates{}
 	}
 	if TraitsOf(c).Ordinary || TraitsOf(c).Mapped {
-		l.warnings = &unexplained.Tally{Ration: unexplained.Ration{IsLimited: !TraitsOf(c).Ordinary}}
+		l.warnings = &unexplained.Tally{MaySample: !TraitsOf(c).Ordinary}
 	}
 	return l
 }

@@ -95,6 +95,6 @@ func (s *sampler) picks() bool {
 	if s.seen++; s.seen < s.next {
 		return false
 	}
-	s.next = s.seen + 7 + s.seen/256
+	s.next = s.seen + 13 + s.seen/256
 	return true
 }

@@ -121,6 +121,7 @@ func (j *joined) add(l Log, g *group) {
 		m.Servers = append(m.Servers, l.Server)
 	}
 	m.Count += g.count
+	m.AtLeast = m.AtLeast || l.mayLack(g.level)
 	j.logs++
 	j.whileRunning = j.whileRunning || !l.atStarts(g)
 }

@@ -11,7 +11,9 @@ import (
 
 // Tally counts the unexplained warnings and errors of one log. It must see every line, in order. A nil Tally counts nothing.
 type Tally struct {
-	Ration Ration
+	// MaySample lets skimming skip most warnings of a log that is full of them. See [allowance].
+	MaySample    bool
+	keptWarnings uint64 // how many warnings its Keeper has picked
 
 	levels levels
 	groups map[uint64]*group
@@ -75,39 +77,25 @@ func (t *Tally) Explained(line []byte, starts bool) {
 
 // See counts any other line.
 func (t *Tally) See(line []byte, ref spec.Ref) {
-	if t == nil {
-		return
+	if t != nil {
+		t.see(line, ref)
 	}
+}
+
+// see counts a line, and returns its level.
+func (t *Tally) see(line []byte, ref spec.Ref) level {
 	t.lines++
 	if t.newest != nil {
 		t.finishNewest(line)
 	}
-	if level, end := t.levels.of(line); level > calm {
+	level, end := t.levels.of(line)
+	if level > calm {
 		t.floods.interrupt()
-		if t.Ration.admits(level) {
-			t.count(line, ref, level, messageOf(line, end))
-		}
+		t.count(line, ref, level, messageOf(line, end))
 	} else {
 		t.floods.see(line, end, ref)
 	}
-}
-
-// Keeper picks the lines that a tally needs from those that skimming skips: warnings and errors, what may continue them, and a sample
-// of the rest.
-type Keeper struct {
-	Ration Ration
-
-	levels       levels
-	afterWarning bool
-	sampler      sampler
-}
-
-// Keep implements [ingest.Keeper].
-func (k *Keeper) Keep(line []byte, first bool) bool {
-	level, _ := k.levels.of(line)
-	mayContinue := level == noLevel && (first || k.afterWarning)
-	k.afterWarning = level > calm && k.Ration.admits(level)
-	return k.afterWarning || mayContinue || k.sampler.picks()
+	return level
 }
 
 // Skipped counts the lines that were skipped before a record, with a [Keeper].
@@ -119,7 +107,9 @@ func (t *Tally) Skipped(run ingest.Skimmed) {
 	if run.Kept != nil {
 		for _, kept := range run.Kept.Lines {
 			t.passTo(before + kept.Before)
-			t.See(kept.Text, kept.Ref)
+			if t.see(kept.Text, kept.Ref) == warning {
+				t.keptWarnings++
+			}
 		}
 	}
 	t.passTo(before + run.Skipped)
@@ -206,20 +196,4 @@ func (t *Tally) atStarts(g *group) bool {
 		return t.lines > longLog && g.line <= startLines && g.count <= fewStarts
 	}
 	return g.running == 0
-}
-
-// A Ration ends the tally of warnings after the first ones. An application may log most of its lines as warnings, and to group them
-// all would take longer than the check. Errors are always counted. The zero value admits everything.
-type Ration struct {
-	IsLimited bool
-	warnings  int
-}
-
-func (r *Ration) admits(l level) bool {
-	const most = 10_000
-	if l == warning && r.IsLimited {
-		r.warnings++
-		return r.warnings <= most
-	}
-	return true
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -273,11 +274,17 @@ func (w *watcher) watch(p check.Pass, files *Files) {
 	})
 }
 
+var digits = regexp.MustCompile(`\d+`)
+
 func (w *watcher) conclude(r *report.Report) {
 	l := r.Lines
 	w.note(&w.ended, r.Trace, r.Summary.Verdict, l.Read, l.Checked, l.Ignored, l.Unrecognised, l.Damaged)
 	for _, u := range r.Unexplained {
-		w.note(&w.ended, u.Text, u.Count)
+		if u.Level == "info" { // which of its lines is quoted, and its count, come from a sample
+			w.note(&w.ended, digits.ReplaceAllString(u.Text, "#"))
+		} else {
+			w.note(&w.ended, u.Text, u.Count)
+		}
 	}
 	if r.Story != nil {
 		for _, i := range r.Story.Incidents {
