@@ -150,7 +150,7 @@ func (o *Options) adaptersOfNeighbours(files []file) map[string]*decode.Choice {
 func unread(l *roster.Log, f *file) *Trace {
 	if l.Part == nil || len(f.parts) <= 1 {
 		t := f.trace()
-		t.empty = l.Empty()
+		t.empty = l.Empty() && !l.Broken()
 		return t
 	}
 	err := l.Err

@@ -99,6 +99,9 @@ func (l *Log) Knowledge(withText bool) int {
 // Empty reports whether the log has no line.
 func (l *Log) Empty() bool { return l.Err == nil && len(l.head) == 0 && !l.freed }
 
+// Broken reports whether reading the log has ended in an error.
+func (l *Log) Broken() bool { return l.broken }
+
 // Source returns the name of the file in reports.
 func (l *Log) Source() string {
 	if l.Part != nil {
