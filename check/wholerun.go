@@ -12,7 +12,6 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
-	"github.com/tracecheck/tracecheck/internal/ownlog/plain"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -33,26 +32,14 @@ const (
 	rereadFindings = 5 // a server may log the effects of a request before the request, so the first finding need not be the cause
 )
 
-// mayBeWholeRun reports whether a trace of plain events has what a whole run needs, and was not checked as one.
-func mayBeWholeRun(r *report.Report) bool {
-	if r.Adapter != plain.Name && r.Groups.Rows == nil || len(r.Groups.List) != 1 {
-		return false
-	}
-	g := r.Groups.List[0]
-	hasMajorities := g.Conventions.Holds(conventions.Votes) && g.Conventions.Holds(conventions.FixedVoters)
-	namesEachOnce := spec.CountServers(r.Groups.List) == g.Servers() // no peer goes by its address
-	return hasMajorities && namesEachOnce && !g.Conventions.Denies(conventions.InOrder) && !g.WholeRun
-}
-
 // doubtPass checks a trace that passes as a whole run, and withdraws the pass if its lines speak against a majority.
 func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines *verdict.Part) {
 	s := r.Summary
-	if s.Verdict != replay.Conforms || !mayBeWholeRun(r) {
+	if !j.Rereadable() {
+		drive.NoteReadOnce(r, "a pipe")
 		return
 	}
-	if !j.Rereadable() {
-		s.Notes = append(s.Notes, replay.Note{Topic: "file", Text: "a pipe is read only once; as a file, these lines would also be " +
-			"tried as a whole run, which finds a leader or a commit that comes before its majority"})
+	if !drive.MayFailAsWholeRun(r) {
 		return
 	}
 	g, flags := r.Groups.List[0], "--whole-run"

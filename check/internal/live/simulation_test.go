@@ -126,6 +126,13 @@ func (o *witnessed) explains() bool {
 	return slices.ContainsFunc(o.notes, func(note string) bool { return !strings.HasPrefix(note, "skipped") })
 }
 
+// saysReadOnce reports whether a pass says that a file would also be tried as a whole run.
+func (o *witnessed) saysReadOnce() bool {
+	return slices.ContainsFunc(o.reports, func(r *report.Report) bool {
+		return slices.ContainsFunc(r.Summary.Notes, func(n replay.Note) bool { return strings.Contains(n.Text, "a live log is read only once") })
+	})
+}
+
 // simulation is a live check on a virtual clock.
 type simulation struct {
 	*liveCheck
@@ -389,6 +396,8 @@ func (r *recording) judge(t *testing.T, arrived []recordedLine, got *witnessed) 
 		return "violation found"
 	case verdict == want:
 		return "same verdict, no violation"
+	case want == replay.Inconclusive && got.saysReadOnce():
+		return "not tried as a whole run, and says so"
 	}
 	require.True(t, got.explains(), "%s, and not %s as the files; nothing says why\n%s", verdict, want, got)
 	if want == replay.Violation {

@@ -162,6 +162,7 @@ func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) (drive.Result,
 	if err != nil {
 		return result, err
 	}
+	drive.NoteReadOnce(t.Report, "a live log")
 	if t.merged == nil {
 		c.acquit(t.logs[0].feed.Path, t.Report)
 		return result, nil
