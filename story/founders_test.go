@@ -1,6 +1,7 @@
 package story_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -39,4 +40,22 @@ func TestStaggeredFirstStart(t *testing.T) {
 		require.Len(t, reports, 1)
 		require.Equal(t, lost, slices.ContainsFunc(reports[0].Story.Incidents, (*story.Incident).LossIfTrue), role)
 	}
+}
+
+// TestFounderWhoseLogEndsEarly: the log of the first server of RedisRaft is cut before the other two join it. They elect its
+// successor, and have replaced nothing.
+func TestFounderWhoseLogEndsEarly(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../samples/redisraft/recorded-leader-killed/trace")))
+	founder := filepath.Join(dir, "node1.log")
+	text, err := os.ReadFile(founder)
+	require.NoError(t, err)
+	before, _, isCut := bytes.Cut(text, []byte("18259:M 30 Dec 2026 18:06:27"))
+	require.True(t, isCut)
+	require.NoError(t, os.WriteFile(founder, before, 0o644))
+
+	reports, err := check.Files([]string{dir}, check.Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	require.False(t, slices.ContainsFunc(reports[0].Story.Incidents, (*story.Incident).LossIfTrue))
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // This file finds what happens to a cluster as a whole: its servers are emptied together, or other servers take its place.
-// No server's own log shows either, and neither is mended by replacing one member.
+// No server's own log shows either, and neither is fixed by replacing one member.
 
 // emptiedTogether changes the accident of a wiped server if most servers were without their data at the same time. No majority is
 // then left from which it could catch up.
@@ -80,6 +80,9 @@ func (q *analysis) replacedCluster() {
 	if !q.mayHaveHeldData(old, fresh) { // they only started first, and the next lines of their logs have not arrived
 		return
 	}
+	if !slices.ContainsFunc(fresh, (*server).mayBeFounder) { // they have joined the old ones, whose logs only end early
+		return
+	}
 	last := slices.MaxFunc(old, func(a, b *server) int { return cmp.Compare(timeOf(a.log.Last), timeOf(b.log.Last)) })
 	if timeOf(last.log.Last) > first.at().plus(limit.ClockSlack) {
 		return
@@ -96,6 +99,11 @@ func (q *analysis) replacedCluster() {
 func (q *analysis) mayHaveHeldData(old, fresh []*server) bool {
 	return slices.ContainsFunc(old, func(s *server) bool { return s.foundingStart() == nil }) ||
 		slices.ContainsFunc(q.leaderships, func(o *leadership) bool { return !slices.Contains(fresh, o.leader) })
+}
+
+// mayBeFounder is false for a server whose own log says that it has joined a cluster that was there before.
+func (s *server) mayBeFounder() bool {
+	return !slices.ContainsFunc(s.own, func(e *event) bool { return e.Kind == record.Added && e.peer == nil })
 }
 
 // foundingStart returns the line in which the first process of a log finds no data, or nil.
