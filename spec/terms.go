@@ -71,7 +71,7 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 			deed = "is"
 		}
 		b.Message = sprintf("server %s %s in term %d; it had been in term %d, and others have acted on that", m.Name(s.id), deed, term, lo.N)
-		m.because(b, lo.By, sprintf("shows its term %d", lo.N))
+		m.because(b, lo.By, sprintf("term %d", lo.N))
 		m.because(b, s.rolesBy, "")
 		b.Allowed = sprintf("a term of at least %d", lo.N)
 		b.Help = "the term is persisted before any message that carries it (Raft Figure 2)"
