@@ -34,7 +34,7 @@ type runner struct {
 
 // heading is a kind of line that a runner prints.
 type heading struct {
-	keyword string
+	keyword string      // one of exactly four bytes would slow skimming down, by its stride
 	pattern lazy.Regexp // captures one text
 	take    func(r *runner, captured string)
 }
@@ -60,7 +60,7 @@ var headings = []heading{
 	{"Running ", lazy.MustCompile(`^(?:\[INFO\] )?Running ([\w.$]*(?:Test|IT|Spec|Suite)[\w.$]*)$`), (*runner).beginClass},
 	{"Tests run: ", lazy.MustCompile(`^(?:\[\w+\] )?Tests run: (\d+), .* Time elapsed`), (*runner).endClass},
 
-	{"==> ", lazy.MustCompile(`^==> (.+) <==$`), func(r *runner, file string) { r.file = file }},
+	{"<==", lazy.MustCompile(`^==> (.+) <==$`), func(r *runner, file string) { r.file = file }},
 }
 
 // see takes the next line, and reports whether it has a heading.
