@@ -95,6 +95,7 @@ func (j *Job) reread(ctx context.Context, o Options, enough int, see func(*spec.
 		see(a, g)
 	}
 	drive.Skim(d)
+	drive.Unreported(d)
 	if d.Run() != nil {
 		return nil
 	}

@@ -74,6 +74,9 @@ func New(c *Choice, groups *spec.Groups, server, name string, head [][]byte) Dec
 	return l
 }
 
+// Unreported says that no report is made from this reading, so its warnings need no tally.
+func (l *Decoder) Unreported() { l.warnings.Stop() }
+
 // Save returns what another process needs to go on: the adapter's decoder, the last line, and the times so far.
 func (l *Decoder) Save() (inner adapters.Decoder, last []byte, times *Times) {
 	return l.Inner, l.last, l.times

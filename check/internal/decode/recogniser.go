@@ -33,6 +33,7 @@ func (j Recogniser) Understood(lines [][]byte) int {
 	}
 	n := min(1, adapter.Sniff(lines))
 	d := New(adapter, &spec.Groups{}, "", "log", lines)
+	d.Unreported()
 	counts := isStepOrNote
 	if adapter.OwnLog { // any text may show trouble, such as a stack trace beside the message
 		counts = mayBeStep

@@ -20,6 +20,13 @@ func (d *Driver) unexplained(s *story.Story) []report.Unexplained {
 	return unexplained.Report(d.warnings(), duringIncident, d.trace.Place)
 }
 
+// Unreported says that only the findings of this pass are used, so its warnings need no tally.
+func Unreported(d *Driver) {
+	for _, l := range d.warnings() {
+		l.Stop()
+	}
+}
+
 // tallies returns those of the trace's logs, for a saved state.
 func (d *Driver) tallies() (all []*unexplained.Tally) {
 	for _, l := range d.warnings() {

@@ -62,6 +62,7 @@ func newSurvey(adapter *decode.Choice, path string, head [][]byte) survey {
 	if name := mappedServer(s.decoder.Inner, path); name != "" {
 		s.decoder = decode.New(adapter, s.groups, "", name, head)
 	}
+	s.decoder.Unreported()
 	_, s.isMember = s.decoder.Inner.(adapters.Member)
 	return s
 }

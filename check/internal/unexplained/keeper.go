@@ -35,7 +35,7 @@ type allowance struct {
 }
 
 const (
-	burstOfWarnings = 10_000
+	burstOfWarnings = 2000
 	linesPerWarning = 31 // a prime, so that it keeps no step with a log that repeats itself
 )
 

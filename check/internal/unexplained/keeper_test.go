@@ -46,8 +46,8 @@ func TestFloodOfWarningsHidesNoErrorAndNoRepeatedWarning(t *testing.T) {
 	require.True(t, all["the certificate has expired"].AtLeast)
 
 	flood := all["the queue is long"]
-	require.Less(t, flood.Count, uint64(12_000))
-	require.Regexp(t, `"the queue is long" at least 11,\d{3} times$`, flood.Sentence())
+	require.Less(t, flood.Count, uint64(4000))
+	require.Regexp(t, `"the queue is long" at least 3,\d{3} times$`, flood.Sentence())
 }
 
 func TestFewWarningsAreAllCountedInALongLog(t *testing.T) {

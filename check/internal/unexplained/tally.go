@@ -15,6 +15,8 @@ type Tally struct {
 	MaySample    bool
 	keptWarnings uint64 // how many warnings its Keeper has picked
 
+	isStopped bool `state:"-"`
+
 	levels levels
 	groups map[uint64]*group
 	opened uint64 // how many groups there have been
@@ -56,7 +58,7 @@ const (
 
 // Explained counts a line that is a step, an alarm or a trouble. starts says that it is the start of a process.
 func (t *Tally) Explained(line []byte, starts bool) {
-	if t == nil {
+	if !t.counts() {
 		return
 	}
 	t.lines++
@@ -77,10 +79,19 @@ func (t *Tally) Explained(line []byte, starts bool) {
 
 // See counts any other line.
 func (t *Tally) See(line []byte, ref spec.Ref) {
-	if t != nil {
+	if t.counts() {
 		t.see(line, ref)
 	}
 }
+
+// Stop makes a tally count nothing more. Its Keeper picks the same lines as before, since another reading may use them.
+func (t *Tally) Stop() {
+	if t != nil {
+		t.isStopped = true
+	}
+}
+
+func (t *Tally) counts() bool { return t != nil && !t.isStopped }
 
 // see counts a line, and returns its level.
 func (t *Tally) see(line []byte, ref spec.Ref) level {
@@ -100,7 +111,7 @@ func (t *Tally) see(line []byte, ref spec.Ref) level {
 
 // Skipped counts the lines that were skipped before a record, with a [Keeper].
 func (t *Tally) Skipped(run ingest.Skimmed) {
-	if t == nil || run.Skipped == 0 {
+	if !t.counts() || run.Skipped == 0 {
 		return
 	}
 	before := t.lines
