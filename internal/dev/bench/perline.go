@@ -24,9 +24,16 @@ const (
 // shared machine changes from second to second, so it compares times only within a round.
 func (in *recording) measure() (ns, ratio float64) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	o := check.Options{Adapter: &check.Choice{Adapter: check.Named(in.adapter)}}
+	o.OwnSituations = true // as for the output of text
+
+	// A short sample is checked thousands of times, and to find out what a file is takes longer than that check.
+	batch := must(check.Gather(context.Background(), check.Paths([]string{in.file}), o))
+	defer batch.Close()
+
 	var times, ratios []float64
 	for range rounds {
-		total := perLine(in.check)
+		total := perLine(func(start func()) int { return in.check(batch.Jobs[0], o, start) })
 		times = append(times, total)
 		ratios = append(ratios, total/perLine(in.yardstick))
 	}
@@ -59,13 +66,9 @@ func (in *recording) yardstick(start func()) (lines int) {
 }
 
 // check checks the first lines as the command does.
-func (in *recording) check(start func()) (lines int) {
-	o := check.Options{Adapter: &check.Choice{Adapter: check.Named(in.adapter)}}
-	o.OwnSituations = true // as for the output of text
-	batch := must(check.Gather(context.Background(), check.Paths([]string{in.file}), o))
-	defer batch.Close()
+func (in *recording) check(job *check.Job, o check.Options, start func()) (lines int) {
 	passes := 0
-	results := must(batch.Jobs[0].Run(context.Background(), o, func(p check.Pass) {
+	results := must(job.Run(context.Background(), o, func(p check.Pass) {
 		p.Stop = func() bool { return p.Report.Lines.Read >= linesPerRound }
 		passes++
 		start()
