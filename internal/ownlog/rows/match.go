@@ -91,8 +91,8 @@ func (t *Table) secondValue(found []capture) *capture {
 		var v values
 		v.take(t, c)
 		h := c.hole
-		differs := v.number[h] != first.number[h] || v.text[h] != first.text[h] || h == role && v.role != first.role ||
-			h.kind() == aFlag && v.result != first.result
+		isOtherChoice := h == role && v.role != first.role || h.kind() == aFlag && v.result != first.result
+		differs := v.number[h] != first.number[h] || v.text[h] != first.text[h] || isOtherChoice
 		if h != command && first.has(h) && v.has(h) && differs {
 			return &found[i]
 		}

@@ -91,7 +91,8 @@ func (s *server) refusesToRun() bool {
 // lastingComplaint returns the link over which a server has been missed for longest, if that shows it to be away; or nil.
 func (c *Cluster) lastingComplaint(s *server) (first *link) {
 	for _, l := range s.links {
-		if c.isOpen(l) && c.goesOn(l) && c.showsAway(l) && (first == nil || l.Missed.First.Time < first.Missed.First.Time) {
+		isOlder := first == nil || l.Missed.First.Time < first.Missed.First.Time
+		if isOlder && c.isOpen(l) && c.goesOn(l) && c.showsAway(l) {
 			first = l
 		}
 	}
@@ -144,7 +145,9 @@ func (c *Cluster) goesOn(l *link) bool {
 	}
 	isSilent := s.isSilentSince(missed.First)
 	if missed.Length() < limit.Overlooked || missed.Lines < intervalsMissed {
-		return c.age(missed.Last) <= limit.Probing || isSilent && s.log != nil && (l.Cause == spec.Refused || !c.System.MissesFollowers())
+		mayNotRepeat := l.Cause == spec.Refused || !c.System.MissesFollowers()
+		hasLogEnded := isSilent && s.log != nil
+		return c.age(missed.Last) <= limit.Probing || hasLogEnded && mayNotRepeat
 	}
 	patience := limit.Settling
 	if isSilent {

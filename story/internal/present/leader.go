@@ -133,7 +133,8 @@ func (c *Cluster) stateOf(l *lead) (g GroupState) {
 // hasFallenSilent reports whether a server's log has ended amid regular complaints about a peer, which another server goes on making.
 // Had it run on, so would they.
 func (c *Cluster) hasFallenSilent(l *link) bool {
-	if l.to == nil || c.Skewed || l.Missed.Length() < limit.Settling || !c.isOpen(l) || !l.from.isSilentSince(l.Missed.Last) {
+	isRegular := l.to != nil && l.Missed.Length() >= limit.Settling && c.isOpen(l)
+	if c.Skewed || !isRegular || !l.from.isSilentSince(l.Missed.Last) {
 		return false
 	}
 	return record.Between(l.Missed.Last, l.to.missed()) > max(intervalsMissed*l.Missed.Interval(), limit.Quiet)

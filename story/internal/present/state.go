@@ -271,7 +271,8 @@ func (c *Cluster) contentFollower(now *State) string {
 		since = record.Later(since, a.Since)
 	}
 	isContent := func(s *server) bool {
-		return s.log != nil && !now.isAway(s) && !s.isRemoved() && !isAmong(now.Adrift, s) && !s.isAlone()
+		runsAsMember := s.log != nil && !now.isAway(s) && !s.isRemoved()
+		return runsAsMember && !isAmong(now.Adrift, s) && !s.isAlone()
 	}
 	within := limit.Span(c.System.MissesLeader())
 	for _, s := range c.where(isContent) {

@@ -96,5 +96,6 @@ func (c *Cluster) mayOutliveStream(s *server) bool {
 // watchesPeers reports whether a server runs, and its log would show whom it reaches. In most systems only a leader or a candidate
 // talks to all others.
 func (c *Cluster) watchesPeers(w *server) bool {
-	return c.runs(w) && (c.System.MissesPeers() || w.Ending == nil && (w.Leads() || w.staysAlone()))
+	talksToAll := w.Ending == nil && (w.Leads() || w.staysAlone())
+	return c.runs(w) && (c.System.MissesPeers() || talksToAll)
 }

@@ -34,7 +34,8 @@ func (c *Cluster) isMember(s *server, last *lead) bool {
 	if since := c.leftBehindSince(s); since.Known() {
 		return isAfter(tookPart, since)
 	}
-	return tookPart.Known() || s.missed().Known() || hasLed || !c.hasObservers() && s.looksLikeMember()
+	isKnownToRaft := tookPart.Known() || s.missed().Known() || hasLed
+	return isKnownToRaft || !c.hasObservers() && s.looksLikeMember()
 }
 
 // looksLikeMember reports whether a server is known by its id, or has a log that is more than an empty start beside the cluster.
@@ -124,7 +125,11 @@ func (c *Cluster) replaceMemberWithoutLog(now *State, writer health.Member) {
 	isAway := writer.Condition == health.Absent
 	isLike := func(m health.Member) bool {
 		s := c.named[m.Name]
-		return s != nil && s.log == nil && (m.Condition == health.Absent || isAway && c.isUnheard(s)) == isAway
+		if s == nil || s.log != nil {
+			return false
+		}
+		seemsAway := m.Condition == health.Absent || isAway && c.isUnheard(s)
+		return seemsAway == isAway
 	}
 	if k := slices.IndexFunc(now.Members, isLike); k >= 0 {
 		now.Members[k] = writer
