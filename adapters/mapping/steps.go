@@ -70,7 +70,8 @@ func (d *decoder) NamesServers() bool {
 // decodeByRows reads a line by the rows, or else by the longer form. One that neither reads may be a near miss of a row.
 func (d *decoder) decodeByRows(rec *ingest.Record, data []byte, a *spec.Action) adapters.Outcome {
 	d.trace().Begin()
-	if !d.mapping.words().Matter(rec.Data) {
+	isKnownToMatter := rec.Searched && !rec.Quiet
+	if !isKnownToMatter && !d.mapping.words().Matter(rec.Data) {
 		return d.decodeByLines(rec, data, a)
 	}
 	out, isRead := d.reader.Read(d.trace(), rec, a)
