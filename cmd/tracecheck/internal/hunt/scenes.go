@@ -29,11 +29,8 @@ var scenes = []*scene{
 	{"late-to-candidate", []string{"late-vote", "second-campaign", "stale-vote-request"}, nil, lateToCandidate},
 	{"late-to-loser", []string{"vote-after-step-down"}, nil, lateToLoser},
 	{"late-to-leader", []string{"late-acknowledgement", "acknowledgements-out-of-order"}, nil, lateToLeader},
-	{bestWithFive, nil, nil, lateToReelected},
+	{"late-to-reelected", nil, nil, lateToReelected},
 	{"late-to-follower", []string{"late-request", "campaign-after-late-request", "older-commit"}, func(r *run) bool { return !r.Ordered }, lateToFollower},
 	{"late-after-snapshot", []string{"stale-snapshot", "restart-from-snapshot"}, compacts, lateAfterSnapshot},
 	{"late-from-old-leader", []string{"snapshot-of-old-leader"}, compacts, lateFromOldLeader},
 }
-
-// bestWithFive is the scene that can lose a write only with more than three servers. Few runs have those, so they begin with it.
-const bestWithFive = "late-to-reelected"

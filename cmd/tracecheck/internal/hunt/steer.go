@@ -63,9 +63,6 @@ func (r *run) nextScene() (best *scene) {
 		if slices.ContainsFunc(r.situations, isMissing) {
 			rank -= 0.25
 		}
-		if s.name == bestWithFive && len(r.names) > 3 {
-			rank -= 0.55
-		}
 		if rank < lowest {
 			best, lowest = s, rank
 		}
