@@ -35,6 +35,9 @@ func jointOf(lines [][]byte, fields wrap.Fields) *Joint {
 // EndsWithProcess is [Part.EndsWithProcess] for each of the joined logs.
 func (j *Joint) EndsWithProcess() bool { return j.form.EndsWithProcess() }
 
+// OfContainers reports whether compose, kubectl or stern has joined the logs. Those follow several containers, also silent ones.
+func (j *Joint) OfContainers() bool { return j.form.OfContainers() }
+
 // Prefixed reports whether a line may be one of joined logs.
 func Prefixed(line []byte) bool { return JointOf([][]byte{line, line}) != nil }
 

@@ -50,6 +50,8 @@ var recordedHealths = []struct {
 	{"testdata/present/rolling", "", health.Works, "1 may fail"},
 	// All servers of Consul were killed. The lines of compose are synthetic, and begin with a carriage return.
 	{"testdata/present/compose", "", health.Down, "exited"},
+	// Both followers of Consul were paused, and have written nothing since the logs begin. The requests of the leader only time out.
+	{"testdata/present/followers-paused", "", health.Down, "Only 1 of 3 voters can take part"},
 	// The leader of ovsdb-server was killed and started.
 	{"testdata/present/ovsdb-leader-killed", ovsdbRows, health.Works, "node1, the leader, crashed or was stopped"},
 	// A follower and the leader were killed.

@@ -146,6 +146,11 @@ func (f Form) Prefixed() bool {
 // the container that ran when it was called.
 func (f Form) EndsWithProcess() bool { return slices.Contains(f.kinds, &kubectl) }
 
+// OfContainers reports whether the tool that has joined the logs follows a set of containers. The journal is mostly that of one host.
+func (f Form) OfContainers() bool {
+	return slices.ContainsFunc(f.kinds, func(k *kind) bool { return k == &compose || k == &kubectl || k == &stern })
+}
+
 // Places reports whether lines say where they come from, judging by the first ones.
 func (f Form) Places(head [][]byte) bool {
 	if f.Prefixed() {

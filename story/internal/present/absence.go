@@ -3,6 +3,7 @@ package present
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
@@ -171,13 +172,23 @@ func (c *Cluster) showsAway(l *link) bool {
 	case c.isReplacedSilently(s) && isAfter(l.Missed.Last, s.lastLine()): // had it run, it would have said that it steps down
 		return true
 	case isSilent && witness.staysAlone(): // a candidate need not log each failure. A firewall may close a connection too
-		return isRefused || l.Cause == spec.Closed && !c.any(func(other *server) bool { return other.IsBound && other != s })
+		hasClosed := l.Cause == spec.Closed && !c.any(func(other *server) bool { return other.IsBound && other != s })
+		return isRefused || hasClosed || s.log == nil && lasted >= limit.Settling && c.seesOthersSilent()
 	case isRefused && lasted >= limit.Overlooked:
 		return true
 	case c.leadsNow(witness), isSilent:
 		return lasted >= c.timeToBlame(l) && !witness.isAlone()
 	}
 	return false
+}
+
+// seesOthersSilent reports whether the members without a line are watched all the same: each has an empty log, or they share a stream
+// with the one that writes. Had they only lost that one, they would have logged an election.
+func (c *Cluster) seesOthersSilent() bool {
+	silent := c.Basis.List.Of(assume.WroteNothing)
+	sharesStream := silent != nil && c.emptyLogs() == nil
+	withoutLog := c.where(func(s *server) bool { return s.log == nil && !s.isRemoved() })
+	return sharesStream || len(silent) >= len(withoutLog)
 }
 
 // timeToBlame returns for how long a witness must miss a peer. One that misses a second peer may itself be at fault.
