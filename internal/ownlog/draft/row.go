@@ -60,8 +60,14 @@ func (t *title) isStarAfter(slot int) bool {
 	return strings.HasPrefix(next, "*") || next == "" && !isLast
 }
 
-// canHold reports whether a row would show where the value of a hole ends.
-func (s *slot) canHold(hole string) bool { return !s.isOpen || !rows.IsGap(hole) }
+// canHold reports whether a row would show where the value of a hole ends, and would match each value of the slot.
+func (s *slot) canHold(hole string) bool {
+	if s.isOpen && rows.IsGap(hole) {
+		return false
+	}
+	isColumn := s.path != ""
+	return isColumn || s.all(func(value string) bool { return rows.MatchesInText(hole, strings.TrimPrefix(value, s.prefix)) })
+}
 
 // loggersPrefix matches a word before the time of a line. A check of several files takes it off, as if a collector had put it there.
 var loggersPrefix = lazy.MustCompile(`^[\w.-]+:\*`)

@@ -174,6 +174,12 @@ func Takes(holeName, value string) bool {
 	return new(values).take(&Table{}, capture{part: &part{isHole: true, hole: h}, text: value, isJSON: gjson.Valid(value)})
 }
 
+// MatchesInText reports whether a hole within a sentence matches the whole of a value. A name is one word there, for example.
+func MatchesInText(holeName, value string) bool {
+	p, err := parsePattern("{" + holeName + "}")
+	return err == nil && p.fit(value, new([]capture))
+}
+
 // IsGap reports whether only the text after a hole says where its value ends.
 func IsGap(holeName string) bool {
 	h, _ := holeNamed(holeName)
