@@ -173,7 +173,7 @@ func (c *Cluster) showsAway(l *link) bool {
 		return true
 	case isSilent && witness.staysAlone(): // a candidate need not log each failure. A firewall may close a connection too
 		hasClosed := l.Cause == spec.Closed && !c.any(func(other *server) bool { return other.IsBound && other != s })
-		return isRefused || hasClosed || s.log == nil && lasted >= limit.Settling && c.seesOthersSilent()
+		return isRefused || hasClosed || s.log == nil && lasted >= limit.Settling && c.isLeaderAmongSilent(witness)
 	case isRefused && lasted >= limit.Overlooked:
 		return true
 	case c.leadsNow(witness), isSilent:
@@ -182,9 +182,12 @@ func (c *Cluster) showsAway(l *link) bool {
 	return false
 }
 
-// seesOthersSilent reports whether the members without a line are watched all the same: each has an empty log, or they share a stream
-// with the one that writes. Had they only lost that one, they would have logged an election.
-func (c *Cluster) seesOthersSilent() bool {
+// isLeaderAmongSilent reports whether a former leader alone writes, although the other members are watched: each has an empty log, or
+// they share its stream. Had they only lost their leader, they would have logged an election.
+func (c *Cluster) isLeaderAmongSilent(witness *server) bool {
+	if len(witness.StepsDown) == 0 || c.any(func(s *server) bool { return s != witness && s.log != nil }) {
+		return false
+	}
 	silent := c.Basis.List.Of(assume.WroteNothing)
 	sharesStream := silent != nil && c.emptyLogs() == nil
 	withoutLog := c.where(func(s *server) bool { return s.log == nil && !s.isRemoved() })
