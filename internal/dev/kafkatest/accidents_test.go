@@ -80,7 +80,7 @@ func (s *scene) follow() error {
 	if s.follower, err = start(cmd); err != nil {
 		return err
 	}
-	return s.prints("is elected leader")()
+	return s.prints("is (elected|already) leader")()
 }
 
 // prints returns a step that waits until the follower has said something.
