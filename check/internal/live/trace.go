@@ -82,7 +82,9 @@ func (t *liveTrace) sortedLogs() (all roster.Cluster) {
 }
 
 // isOnlyContainerSeen reports whether a tool follows several containers, and has delivered the lines of no other one.
-func (g *liveLog) isOnlyContainerSeen() bool { return g.feed.ofContainers.Load() && len(g.feed.order) == 1 }
+func (g *liveLog) isOnlyContainerSeen() bool {
+	return g.feed.ofContainers.Load() && len(g.feed.order) == 1
+}
 
 // drop ends a trace without a result, because another one has all its lines.
 func (c *liveCheck) drop(t *liveTrace) {

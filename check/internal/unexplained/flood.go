@@ -37,7 +37,7 @@ const (
 
 // see counts a line that is no warning. The lines that were skipped before it count half for it, and half for the one before them.
 func (f *floods) see(line []byte, levelEnd int, ref spec.Ref) {
-	const enough, thenOneIn = 500, 31 // a prime, so that it keeps no step with a log that repeats itself
+	const enough, thenOneIn = 2000, 31 // a prime, so that it keeps no step with a log that repeats itself
 	if f.offered++; f.offered > enough && f.offered%thenOneIn != 0 {
 		f.unseen++
 		return
