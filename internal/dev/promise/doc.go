@@ -8,7 +8,7 @@
 //	go test ./internal/dev/promise -run TestAddRelease -release VERSION -tree CHECKOUT
 //	go test ./internal/dev/promise -run TestAddAnswers -release VERSION -program PROGRAM
 //
-// Only kept.zip and kept.txt are made by hand, with the release's program; see TestKeptFiles.
+// The files kept.* and resumed.* are made with the release's program; see TestKeptFiles and TestResumedWatchers.
 //
 // internal/dev/ci/api.sh does the same for the exported Go names, and the tests of cmd/tracecheck for saved states.
 package promise
