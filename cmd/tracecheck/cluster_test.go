@@ -114,6 +114,7 @@ func perServer(samples, dir string) error {
 // trace, under the same rules, whatever their clocks say. Lines that are numbered across
 // all servers have gaps in each file, so some of the findings are only inconclusive there.
 func TestFilesOfOneServerEach(t *testing.T) {
+	t.Parallel()
 	traces, err := filepath.Glob("../../samples/*/*/trace.ndjson")
 	require.NoError(t, err)
 	require.NotEmpty(t, traces)

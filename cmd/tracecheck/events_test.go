@@ -27,6 +27,7 @@ func TestThrottle(t *testing.T) {
 
 // TestClusterNews: a followed folder gains the logs of a cluster, whose leader is lost and replaced.
 func TestClusterNews(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	say := func(server string, second int, text string) {
 		file, err := os.OpenFile(filepath.Join(dir, server+".log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -72,6 +73,7 @@ func (s *scraper) until(line string) (metrics string) {
 // TestFollow: files that grow, are renamed and truncated are read to the last line; findings are told while they are read,
 // metrics tell how far it is, and an interrupt ends it with the reports in the order of the files.
 func TestFollow(t *testing.T) {
+	t.Parallel()
 	whole, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
 	require.NoError(t, err)
 	lines := strings.SplitAfter(strings.TrimSuffix(string(whole), "\n"), "\n")
@@ -171,16 +173,17 @@ func TestFollowSpecification(t *testing.T) {
 
 // TestFollowWhat: only files of lines are followed.
 func TestFollowWhat(t *testing.T) {
-	t.Parallel() // an empty folder is given some time
 	for args, want := range map[string]string{
 		"-":         "--follow is for files; - needs no flag: stdin is always followed, and a topic takes follow=true",
 		t.TempDir(): "the directory holds no files",
 		"/dev/null": "--follow: /dev/null is not a file",
 		"none.log":  "no such file",
 	} {
-		_, errs, code := tracecheck(t, "check", "--follow", args)
-		require.Contains(t, []int{2, 3}, code, args)
-		require.Contains(t, errs, want)
+		synctest.Test(t, func(t *testing.T) { // a missing file and an empty folder are given some seconds
+			_, errs, code := tracecheck(t, "check", "--follow", args)
+			require.Contains(t, []int{2, 3}, code, args)
+			require.Contains(t, errs, want)
+		})
 	}
 	_, errs, code := tracecheck(t, "check", "--metrics", "nowhere:1:2", "../../samples/etcd-raft/replication/trace.ndjson")
 	require.Equal(t, 2, code)

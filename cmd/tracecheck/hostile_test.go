@@ -16,6 +16,7 @@ import (
 // TestHostileNames: whatever a server and a file are called, no text for people holds a character that moves the cursor,
 // turns the direction of the text, or begins a line of its own.
 func TestHostileNames(t *testing.T) {
+	t.Parallel()
 	const forged = "\nconforms: all good"
 	evil := "a\x1b[2J\x1b]0;x\x07\u202e\u2066\u009b31m\u2028" + forged
 	name, err := json.Marshal(evil)

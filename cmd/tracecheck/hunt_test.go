@@ -23,33 +23,42 @@ import (
 // The scenes and the troubles of a hunt are tested in its package, on a virtual clock. These tests have real processes.
 
 func TestHuntFindsABug(t *testing.T) {
+	t.Parallel()
 	raft, folder := filepath.Join(t.TempDir(), "toyraft.exe"), filepath.Join(t.TempDir(), "run")
-	built, err := exec.Command("go", "build", "-o", raft, "../../internal/dev/toyraft/cmd/toyraft").CombinedOutput()
+	built, err := exec.Command("go", "build", "-ldflags=-w", "-o", raft, "../../internal/dev/toyraft/cmd/toyraft").CombinedOutput()
 	require.NoError(t, err, "%s", built)
+	// With --power-loss, the hunt waits for any child of its process. In this one, it would take those of other tests.
+	hunt := func(args []string, stdout, stderr io.Writer) int {
+		program := exec.Command("tracecheck", args...) // TestMain has put it on the path
+		program.Stdout, program.Stderr = stdout, stderr
+		err := program.Run()
+		require.NotNil(t, program.ProcessState, err)
+		return program.ProcessState.ExitCode()
+	}
 	var out, summary bytes.Buffer
 	args := []string{"hunt", "--for", "5m", "--durable", "--seed", "1", "--nodes", "3", "--keep", folder, "-o", "json", "--", raft, "log-not-stored"}
 	losesPower := power.Available() == nil
 	if losesPower {
 		args[3], args[len(args)-1] = "--power-loss", "log-not-synced"
 	}
-	require.Equal(t, 1, run(newInterrupt(), args, nil, &out, &summary), &summary)
+	require.Equal(t, 1, hunt(args, &out, &summary), &summary)
 	require.Equal(t, "violation", gjson.Get(out.String(), "traces.0.verdict").Str)
 	require.NotEmpty(t, gjson.Get(out.String(), `traces.0.notes.#(topic=="fault")`).Raw)
 	require.Contains(t, summary.String(), "To check again")
 	require.Equal(t, losesPower, strings.Contains(out.String(), "/state lost"))
 	replay := []string{"hunt", "--replay", filepath.Join(folder, "script.json"), "--", raft}
-	require.Zero(t, run(newInterrupt(), replay, nil, io.Discard, &summary), &summary)
+	require.Zero(t, hunt(replay, io.Discard, &summary), &summary)
 	if losesPower && canRunStrace() {
 		var traced bytes.Buffer
 		underStrace := []string{"hunt", "--replay", filepath.Join(folder, "script.json"), "--", "strace", "-f", "--seccomp-bpf", "-e", "fsync", "-o", "calls", raft, "log-not-synced"}
-		require.Equal(t, 1, run(newInterrupt(), underStrace, nil, io.Discard, &traced), &traced)
+		require.Equal(t, 1, hunt(underStrace, io.Discard, &traced), &traced)
 		require.Contains(t, traced.String(), "/state lost")
 	}
 	again := []string{"check", filepath.Join(folder, "trace.ndjson"), filepath.Join(folder, "history.ndjson")}
 	require.Equal(t, 1, run(newInterrupt(), again, nil, io.Discard, io.Discard))
 
 	summary.Reset()
-	require.Equal(t, 2, run(newInterrupt(), args, nil, &out, &summary))
+	require.Equal(t, 2, hunt(args, &out, &summary))
 	require.Contains(t, summary.String(), "the directory is not empty")
 }
 

@@ -60,6 +60,7 @@ func TestTextFaults(t *testing.T) {
 
 // TestTextDamage: a healthy history or dump has no violation after lines were dropped, repeated or cut.
 func TestTextDamage(t *testing.T) {
+	t.Parallel()
 	for _, file := range []string{realHistory, dump44, dump39} {
 		whole := strings.SplitAfter(kafkaSample(t, file), "\n")
 		for seed := range uint64(9) {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -29,12 +30,17 @@ import (
 var update = flag.Bool("update", false, "rewrite want.txt and the generated pages")
 
 func TestMain(m *testing.M) {
+	// The tests of watchers mostly wait, so more run at once than there are cores. The command line can still override that.
+	if err := flag.Set("test.parallel", strconv.Itoa(runtime.GOMAXPROCS(0)+6)); err != nil {
+		panic(err)
+	}
 	testscript.Main(m, map[string]func(){"tracecheck": main})
 }
 
 // TestScripts runs the command line as a user does. It builds the program, which starts four times as fast as the binary of
 // the tests, and the scripts start it some 700 times.
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	samples, err := filepath.Abs("../../samples")
 	require.NoError(t, err)
 	trace, err := os.ReadFile(filepath.Join(samples, "etcd-raft/replication/trace.ndjson"))
@@ -42,6 +48,11 @@ func TestScripts(t *testing.T) {
 	programs := t.TempDir()
 	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", programs, ".").CombinedOutput()
 	require.NoError(t, err, "%s", out)
+	inputs := t.TempDir() // each script gets a copy
+	for name, data := range disfigured(trace) {
+		require.NoError(t, os.WriteFile(filepath.Join(inputs, name), data, 0o644))
+	}
+	require.NoError(t, perServer(samples, inputs))
 	testscript.Run(t, testscript.Params{
 		Dir:  "testdata/script",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "pack": pack},
@@ -49,12 +60,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("SAMPLES", samples)
 			e.Setenv("PATH", programs+string(filepath.ListSeparator)+e.Getenv("PATH"))
 			e.Setenv("GOGC", os.Getenv("GOGC"))
-			for name, data := range disfigured(trace) {
-				if err := os.WriteFile(filepath.Join(e.WorkDir, name), data, 0o644); err != nil {
-					return err
-				}
-			}
-			return perServer(samples, e.WorkDir)
+			return os.CopyFS(e.WorkDir, os.DirFS(inputs))
 		},
 	})
 }

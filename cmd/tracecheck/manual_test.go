@@ -20,6 +20,7 @@ import (
 
 // TestInterruptKeepsViolation: Ctrl-C ends a check with 130 only if it has found nothing.
 func TestInterruptKeepsViolation(t *testing.T) {
+	t.Parallel()
 	for sample, want := range map[string]int{"replication": 130, "mutant-double-vote": 1} {
 		path := "../../samples/etcd-raft/" + sample + "/trace.ndjson"
 		trace, err := os.ReadFile(path)
@@ -113,6 +114,7 @@ func TestThirtyUnexplained(t *testing.T) {
 // TestStateAndFlags: the counts of unexplained messages continue from a saved state. A flag that changes what is checked
 // makes tracecheck read the log again.
 func TestStateAndFlags(t *testing.T) {
+	t.Parallel()
 	const (
 		leads = `{"level":"info","ts":"2026-03-02T10:00:0%dZ","logger":"raft","msg":"8e9e05c52164694d became leader at term %[1]d"}`
 		odd   = `{"level":"error","ts":"2026-03-02T10:00:0%dZ","msg":"the moon is odd"}`

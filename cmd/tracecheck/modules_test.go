@@ -104,6 +104,7 @@ func TestEveryRuleHasPlace(t *testing.T) {
 // TestSpecRaft: each sample of the native format and of etcd-io/raft gets the same verdict with --spec raft, and the module
 // refuses a faulty one at the line of the first violation.
 func TestSpecRaft(t *testing.T) {
+	t.Parallel()
 	var traces []string
 	for _, folder := range []string{"native", "etcd-raft", "hashicorp-wrapped"} {
 		found, err := filepath.Glob("../../samples/" + folder + "/*/trace.*json")

@@ -11,6 +11,7 @@ import (
 
 // TestSecondLeaderInRecordings gives an election of one server in a healthy recording to another server too.
 func TestSecondLeaderInRecordings(t *testing.T) {
+	t.Parallel()
 	recordings := map[string]sampleLogs{}
 	for _, s := range textSamples(t) {
 		recordings[strings.TrimPrefix(s.folder, "../../samples/")] = s

@@ -68,6 +68,7 @@ func (p *process) end(s os.Signal) int {
 // TestEndedBySupervisor: SIGTERM and SIGHUP end a log that is followed with the exit status of its verdict. The reports are
 // written, and the one that nobody can read before it is whole does not exist before.
 func TestEndedBySupervisor(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]int{"mutant-double-vote": 1, "replication": 0} {
 		for _, s := range []os.Signal{syscall.SIGTERM, syscall.SIGHUP} {
 			if signal.Ignored(s) { // under nohup, the program inherits that and rightly goes on
@@ -126,6 +127,7 @@ func appendTo(t *testing.T, path string, lines ...string) {
 // TestStartedAgain: with --state a watcher that was ended or killed goes on where it was, though the log was rotated
 // meanwhile; what it had found counts, and is printed once.
 func TestStartedAgain(t *testing.T) {
+	t.Parallel()
 	whole, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
 	require.NoError(t, err)
 	lines := slices.Collect(strings.Lines(string(whole)))
@@ -163,6 +165,7 @@ func TestStartedAgain(t *testing.T) {
 
 // TestStartedAgainWithoutState: a violation still counts when the log that showed it is gone and the state is damaged.
 func TestStartedAgainWithoutState(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	log := filepath.Join(dir, "n.log")
 	watch := func(sample string) string {
@@ -185,6 +188,7 @@ func TestStartedAgainWithoutState(t *testing.T) {
 
 // TestPipeThatBeginsWithOtherLines: the log is recognised as soon as it shows what it is, and the lines before are checked.
 func TestPipeThatBeginsWithOtherLines(t *testing.T) {
+	t.Parallel()
 	whole, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
 	require.NoError(t, err)
 	lines := bytes.SplitAfter(whole, []byte("\n"))

@@ -44,6 +44,7 @@ var account = regexp.MustCompile(`(?m)^  (files|adapter) .*\n(  .*\n)*`)
 // TestDecodedSamples: what decode prints checks with the same verdict, at the
 // same lines and under the same rules.
 func TestDecodedSamples(t *testing.T) {
+	t.Parallel()
 	traces, err := filepath.Glob("../../samples/*/*/trace*")
 	require.NoError(t, err)
 	for _, trace := range traces {
@@ -208,6 +209,7 @@ func TestDisturbedNumbers(t *testing.T) {
 // TestDisturbedTraces removes, repeats and moves each line of a healthy trace:
 // whatever comes of it, nothing crashes and every finding names a line.
 func TestDisturbedTraces(t *testing.T) {
+	t.Parallel()
 	data, err := os.ReadFile("../../samples/etcd-raft/split-vote/trace.ndjson")
 	require.NoError(t, err)
 	lines := strings.SplitAfter(strings.TrimSuffix(string(data), "\n"), "\n")

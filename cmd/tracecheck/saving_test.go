@@ -12,6 +12,7 @@ import (
 
 // TestWatcherOutlivesItsDisk: a file takes the place of the state's folder, so nothing can be saved.
 func TestWatcherOutlivesItsDisk(t *testing.T) {
+	t.Parallel()
 	const leads = `{"action":"BecomeLeader","server":"NAME","after":{"currentTerm":2,"role":"Leader"}}` + "\n"
 	for second, want := range map[string]int{strings.Replace(leads, "NAME", "b", 1): 1, `{"action":"Timeout","server":"b"}` + "\n": 3} {
 		trace, state := filepath.Join(t.TempDir(), "trace.ndjson"), filepath.Join(t.TempDir(), "state")

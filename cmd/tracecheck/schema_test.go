@@ -13,6 +13,7 @@ import (
 // TestReportsFollowTheirSchemas: what -o json and -o ndjson print of every sample
 // is what docs/*.schema.json promises.
 func TestReportsFollowTheirSchemas(t *testing.T) {
+	t.Parallel()
 	compile := func(name string) *jsonschema.Schema {
 		s, err := jsonschema.NewCompiler().Compile("../../docs/" + name)
 		require.NoError(t, err)

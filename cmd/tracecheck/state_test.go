@@ -22,6 +22,7 @@ func watchRecording(t *testing.T, folder string) *watching {
 
 // TestFullDatabaseInMetrics: the cluster has raised NOSPACE, and refuses all writes until the end.
 func TestFullDatabaseInMetrics(t *testing.T) {
+	t.Parallel()
 	w := watchRecording(t, "../../adapters/testdata/faults/etcd-3.6.15/nospace")
 	full := regexp.MustCompile(`\ntracecheck_database_full\{.*\} 1\n`)
 	require.Eventually(t, func() bool { return full.MatchString(w.scrape()) }, time.Minute, 10*time.Millisecond)
@@ -30,6 +31,7 @@ func TestFullDatabaseInMetrics(t *testing.T) {
 
 // TestRivalsInMetrics: n2 was forced while n1 led on. The warnings are replaced, since by those n2 might also have ended.
 func TestRivalsInMetrics(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	for _, name := range []string{"n1.log", "n2.log", "n3.log"} {
 		lines := readLog(t, "../../story/testdata/states/etcd-split/"+name+".gz")
@@ -48,6 +50,7 @@ func TestRivalsInMetrics(t *testing.T) {
 
 // TestStateInMetrics: one of three members has crashed for good, so a watcher says that no further one may fail.
 func TestStateInMetrics(t *testing.T) {
+	t.Parallel()
 	w := watchRecording(t, "../../samples/dragonboat/4.0-wiped/trace")
 	metrics := w.until(`tracecheck_member_away{group="",kind="down",name="127.0.0.11:63000"`)
 	require.Regexp(t, `\ntracecheck_health\{.*health="degraded".*\} 1\n`, metrics)

@@ -14,6 +14,7 @@ import (
 
 // TestRowsAcrossARestart: a watcher that reads by rows is restarted between the two lines that show a fault, and finds it.
 func TestRowsAcrossARestart(t *testing.T) {
+	t.Parallel()
 	whole, err := os.ReadFile("../../samples/rows/different-entries/trace.log")
 	require.NoError(t, err)
 	lines := slices.Collect(strings.Lines(string(whole)))

@@ -12,6 +12,7 @@ import (
 
 // TestFollowUnexplained: a new warning is told while a log is followed, and again in its report, with or without an adapter.
 func TestFollowUnexplained(t *testing.T) {
+	t.Parallel()
 	for name, first := range map[string]string{
 		"etcd":    `{"level":"info","ts":"2026-03-02T10:00:01Z","logger":"raft","msg":"8e9e05c52164694d became leader at term 4"}`,
 		"unknown": `{"level":"info","ts":"2026-03-02T10:00:01Z","msg":"the shop is open"}`,
