@@ -51,6 +51,7 @@ test-install: ## fetch the command, the library, huntserver and both recorders f
 
 test-manual: ## run the manual's hunts, and its recorders that need a library (with Cargo and Maven where they are installed)
 	go test -count=1 -v -timeout 30m ./internal/dev/doctest -run 'TestHunts|TestRecorders' -slow
+	go test -count=1 ./docs/internal/hooks -libraries
 
 CLUSTERS ?=
 test-clusters: ## install real systems, play faults with them, and hold the reports to the truth (needs Linux and root); CLUSTERS='-systems etcd,nomad -scenarios all'

@@ -82,6 +82,11 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	if len(line) == 0 {
 		return Stamp{}, false
 	}
+	if rest, ok := bytes.CutPrefix(line, []byte(`{"time":`)); ok { // as the hooks write it; a command further on may have a "timestamp" of its own
+		if stamp, ok := s.try(line, len(line)-len(bytes.TrimLeft(rest, " ")), epochForm); ok {
+			return stamp, true
+		}
+	}
 	if line[0] == '{' {
 		for _, key := range stampKeys {
 			at := endOfKey(line, key)

@@ -18,6 +18,7 @@ import (
 	"reflect"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/tracecheck/tracecheck/internal/testtrace"
 )
@@ -25,9 +26,10 @@ import (
 // Recorder writes the calls of one cluster. Its methods may be called at the same time. A nil Recorder records nothing,
 // so the hook may stay in code that also runs outside of tests.
 type Recorder struct {
-	mu  sync.Mutex // held while a line is written
-	w   io.Writer
-	err error
+	mu   sync.Mutex // held while a line is written
+	w    io.Writer
+	err  error
+	test testing.TB // nil unless it was made by [New]
 }
 
 // New begins the trace of a cluster, and has it checked when the test ends. Each call begins another cluster.
@@ -36,7 +38,9 @@ type Recorder struct {
 // during the test. Majorities are then not checked.
 func New(t testing.TB, voters ...any) *Recorder {
 	t.Helper()
-	return NewWriter(testtrace.New(t), voters...)
+	r := NewWriter(testtrace.New(t), voters...)
+	r.test = t
+	return r
 }
 
 // NewWriter begins a trace that is written to w, for `tracecheck check`. Each line is one call of w.Write.
@@ -57,7 +61,7 @@ func NewWriter(w io.Writer, voters ...any) *Recorder {
 	if reflect.ValueOf(list).Len() > 0 { // states are checked as a whole run, which needs the voters
 		line = append(line, `,"wholeRun":true`...)
 	}
-	r.write(append(line, '}'))
+	r.writeHeader(append(line, '}'))
 	return r
 }
 
@@ -68,7 +72,15 @@ func (r *Recorder) Key(figure2, own string) {
 		return
 	}
 	line := appendValue([]byte(`{"tracecheck":1,"keys":`), reflect.ValueOf(map[string]string{figure2: own}), 0)
-	r.write(append(line, '}'))
+	r.writeHeader(append(line, '}'))
+}
+
+// Profile says how your Raft differs from the paper, as "profile" does in the header of a trace: Profile("etcd-raft"), or
+// Profile(map[string]any{"configOnApply": true}). Call it before anything is recorded.
+func (r *Recorder) Profile(profile any) {
+	if r != nil {
+		r.writeHeader(append(appendValue([]byte(`{"tracecheck":1,"profile":`), reflect.ValueOf(profile), 0), '}'))
+	}
 }
 
 // Call records a call when it has returned, before the caller acts on the reply. Record every call. If it failed, reply
@@ -78,7 +90,7 @@ func (r *Recorder) Key(figure2, own string) {
 func (r *Recorder) Call(from, to, args, reply any) {
 	if r != nil {
 		line := append(beginLine(from, to, args), `,"reply":`...)
-		r.write(append(appendValue(line, reflect.ValueOf(reply), 0), '}'))
+		r.record(append(appendValue(line, reflect.ValueOf(reply), 0), '}'))
 	}
 }
 
@@ -86,7 +98,7 @@ func (r *Recorder) Call(from, to, args, reply any) {
 // see it. That lets a finding rest on what a server cannot have known.
 func (r *Recorder) Dropped(from, to, message any) {
 	if r != nil {
-		r.write(append(beginLine(from, to, message), `,"delivered":false}`...))
+		r.record(append(beginLine(from, to, message), `,"delivered":false}`...))
 	}
 }
 
@@ -101,7 +113,7 @@ func beginLine(from, to, args any) []byte {
 // nothing of the old one after it. The next state of that server is the one that it has loaded.
 func (r *Recorder) Restart(server any) {
 	if r != nil {
-		r.write(append(appendName([]byte(`{"restart":`), server), '}'))
+		r.record(append(appendName([]byte(`{"restart":`), server), '}'))
 	}
 }
 
@@ -109,18 +121,29 @@ func (r *Recorder) Restart(server any) {
 func (r *Recorder) Applied(server any, index uint64, command any) {
 	if r != nil {
 		line := fmt.Appendf(appendName([]byte(`{"server":`), server), `,"applied":{"index":%d,"entry":`, index)
-		r.write(append(appendValue(line, reflect.ValueOf(command), 0), "}}"...))
+		r.record(append(appendValue(line, reflect.ValueOf(command), 0), "}}"...))
 	}
 }
 
 // State records the state of a server, with the keys role, term, votedFor, commitIndex, and either log or lastLogIndex and lastLogTerm.
 // Call it when the server starts and after every step, under its lock and before the step's messages can arrive. Never call it on a timer.
+//
+// The role must be a string or have a String method. Otherwise the test fails. docs/recorders.md has the keys for snapshots,
+// changing voters and asynchronous writes.
 func (r *Recorder) State(server any, state map[string]any) {
-	if r != nil {
-		line := map[string]any{"server": fmt.Sprint(server)}
-		maps.Copy(line, state)
-		r.write(appendValue(nil, reflect.ValueOf(line), 0))
+	if r == nil {
+		return
 	}
+	line := map[string]any{"server": fmt.Sprint(server)}
+	maps.Copy(line, state)
+	role := state["role"]
+	if named, ok := role.(fmt.Stringer); ok {
+		line["role"] = named.String()
+	} else if role != nil && reflect.Indirect(reflect.ValueOf(role)).Kind() != reflect.String {
+		// The line is still written, so that the trace does not pass as a shorter run.
+		defer r.fail(fmt.Errorf(`the role %v has no name; pass "follower", "candidate" or "leader", or give %T a String method`, role, role))
+	}
+	r.record(appendValue(nil, reflect.ValueOf(line), 0))
 }
 
 // Run runs the tests of a package, and then prints what their traces have left unchecked, and which situations never
@@ -139,7 +162,7 @@ func Run(m *testing.M, required ...string) int {
 	return status
 }
 
-// Err returns the first write error. Recording stops after it.
+// Err returns the first write error, or the first role without a name. Recording stops after it.
 func (r *Recorder) Err() error {
 	if r == nil {
 		return nil
@@ -149,7 +172,29 @@ func (r *Recorder) Err() error {
 	return r.err
 }
 
-func (r *Recorder) write(line []byte) {
+// fail stops the recording, and fails its test.
+func (r *Recorder) fail(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.err != nil {
+		return
+	}
+	r.err = err
+	if r.test != nil {
+		r.test.Errorf("tracecheck: %v", err)
+	}
+}
+
+// record writes an object with the time as its first key, so that the files of several processes can be merged.
+func (r *Recorder) record(object []byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.err == nil {
+		_, r.err = fmt.Fprintf(r.w, "{\"time\":%d,%s\n", time.Now().UnixNano(), object[1:])
+	}
+}
+
+func (r *Recorder) writeHeader(line []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.err == nil {

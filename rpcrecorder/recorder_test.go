@@ -92,3 +92,25 @@ func TestSumOfTests(t *testing.T) {
 	require.Contains(t, out.String(), "\n    figure-8  ")
 	require.ErrorContains(t, testtrace.SumUp(&out, []string{"figure-8"}), "1 of the required situations never occurred")
 }
+
+type role int
+
+func (r role) String() string { return [...]string{"Follower", "Candidate", "Leader"}[r] }
+
+func TestAStateHasItsTimeAndTheNameOfItsRole(t *testing.T) {
+	var trace bytes.Buffer
+	rec := rpcrecorder.NewWriter(&trace, "a")
+	rec.State("a", map[string]any{"role": role(1), "log": []entry(nil)})
+	require.Regexp(t, `\n{"time":\d{19},"log":\[\],"role":"Candidate","server":"a"}\n$`, trace.String())
+}
+
+func TestARoleWithoutANameFailsAtOnce(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	var failedAtOnce bool
+	test := probe.Run(t, t.Name(), func(t testing.TB) {
+		rpcrecorder.New(t, "a").State("a", map[string]any{"role": 2, "term": 1})
+		failedAtOnce = t.Failed()
+	})
+	require.True(t, failedAtOnce)
+	require.Contains(t, test.Said(), "the role 2 has no name")
+}

@@ -1,11 +1,15 @@
 import com.google.gson.*;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.*;
 import java.util.*;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Records a Raft for tracecheck. It needs Gson.
+ * Records a Raft for tracecheck. It needs Gson. Put your own package clause at the top.
  *
  * <pre>
  * var hook = new Hook("trace.ndjson", "a", "b", "c");  // once for each test, with the voters
@@ -18,16 +22,30 @@ import java.util.function.Consumer;
  * Record nothing of an instance that the test has killed. See tracecheck help recorders.
  */
 public final class Hook {
-    private static final Gson GSON = new GsonBuilder().serializeNulls().create();
+    private static final Gson GSON = new GsonBuilder().serializeNulls()
+        .registerTypeAdapter(Optional.class, Hook.<Optional<?>>as(value -> value.orElse(null)))
+        .registerTypeAdapter(OptionalInt.class, Hook.<OptionalInt>as(value -> value.isPresent() ? value.getAsInt() : null))
+        .registerTypeAdapter(OptionalLong.class, Hook.<OptionalLong>as(value -> value.isPresent() ? value.getAsLong() : null))
+        .registerTypeAdapter(AtomicReference.class, Hook.<AtomicReference<?>>as(AtomicReference::get))
+        .registerTypeHierarchyAdapter(Temporal.class, as(Object::toString))
+        .registerTypeHierarchyAdapter(TemporalAmount.class, as(Object::toString))
+        .create();
     private final OutputStream file;
     private final Map<Object, JsonObject> last = new HashMap<>(); // the last state of each server
 
-    /** Begins a trace. Without voters, it adds to one that another process has begun. */
+    /** Begins a trace. The voters may be one collection. Without voters, it adds to a trace that another process has begun. */
     public Hook(String path, Object... voters) throws IOException {
+        this(path, Map.of("voters", voters.length == 1 && GSON.toJsonTree(voters[0]).isJsonArray() ? voters[0] : voters));
+    }
+
+    /** Begins a trace whose header has "voters" and further keys, such as "profile". */
+    public Hook(String path, Map<String, ?> keys) throws IOException {
         file = new FileOutputStream(path, true);
-        if (voters.length > 0) {
+        JsonObject header = object("tracecheck", 1, "wholeRun", true);
+        keys.forEach((key, value) -> header.add(key, GSON.toJsonTree(value)));
+        if (!new JsonArray().equals(header.get("voters"))) {
             new FileOutputStream(path).close();
-            write(object("tracecheck", 1, "voters", voters, "wholeRun", true));
+            file.write((header + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -35,6 +53,11 @@ public final class Hook {
     public synchronized void state(Object server, Object... keysAndValues) {
         JsonObject line = object(keysAndValues);
         line.add("server", GSON.toJsonTree(server));
+        if (line.has("role") && !line.get("role").toString().startsWith("\"")) {
+            throw new IllegalArgumentException(
+                "tracecheck: the role " + line.get("role") + " has no name; pass \"follower\", \"candidate\" or \"leader\", or an enum");
+        }
+        if (line.get("log") instanceof JsonObject) line.add("log", listEntries(line.getAsJsonObject("log")));
         if (!line.equals(last.put(server, line))) write(line);
     }
 
@@ -60,6 +83,21 @@ public final class Hook {
         write(object("server", server, "applied", object("index", index, "entry", command)));
     }
 
+    private static <T> JsonSerializer<T> as(Function<T, Object> convert) {
+        return (value, type, context) -> context.serialize(convert.apply(value));
+    }
+
+    /** Turns a map from indexes to entries into a list. */
+    private static JsonElement listEntries(JsonObject log) {
+        var entries = new TreeMap<Long, JsonObject>();
+        for (String index : log.keySet()) {
+            if (!index.matches("\\d+")) throw new IllegalArgumentException("tracecheck: the log must be a list, or a map from indexes to entries");
+            entries.put(Long.valueOf(index), log.getAsJsonObject(index));
+        }
+        entries.forEach((index, entry) -> entry.addProperty("index", index));
+        return GSON.toJsonTree(entries.values());
+    }
+
     private static JsonObject message(Object from, Object to, Object body) {
         return object("from", from, "to", to, "call", body.getClass().getSimpleName(), "request", body);
     }
@@ -71,8 +109,9 @@ public final class Hook {
     }
 
     private synchronized void write(JsonObject line) {
+        long time = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         try {
-            file.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            file.write(("{\"time\":" + time + "," + line.toString().substring(1) + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

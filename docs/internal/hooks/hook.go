@@ -13,31 +13,59 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"reflect"
+	"sort"
 	"sync"
+	"time"
 )
 
 // Hook writes one trace. Its methods may be called at the same time.
 type Hook struct {
+	mu   sync.Mutex // keeps the lines in the order of their times
 	file *os.File
 	last sync.Map // the last state of each server
 }
 
-// NewHook begins a trace. Without voters, it adds to one that another process has begun.
+// NewHook begins a trace. The voters may be one slice. Without voters, it adds to a trace that another process has begun.
 func NewHook(path string, voters ...any) *Hook {
-	h := &Hook{file: must(os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644))}
-	if len(voters) > 0 {
-		must(0, h.file.Truncate(0))
-		h.write(map[string]any{"tracecheck": 1, "voters": voters, "wholeRun": true})
+	h := &Hook{}
+	if len(voters) == 1 && h.encode(voters[0])[0] == '[' {
+		return NewHookWithHeader(path, map[string]any{"voters": voters[0]})
 	}
+	if len(voters) > 0 {
+		return NewHookWithHeader(path, map[string]any{"voters": voters})
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	h.must(err)
+	h.file = file
 	return h
 }
 
-// State records the state of a server, unless it is unchanged.
+// NewHookWithHeader begins a trace whose header has "voters" and further keys, such as "profile".
+func NewHookWithHeader(path string, keys map[string]any) *Hook {
+	h, header := NewHook(path), map[string]any{"wholeRun": true}
+	for key, value := range keys {
+		header[key] = value
+	}
+	h.must(os.WriteFile(path, []byte(fmt.Sprintf("{\"tracecheck\":1,%s\n", h.encode(header)[1:])), 0o644))
+	return h
+}
+
+// State records the state of a server, unless it is unchanged. The fields of an entry must be exported.
 func (h *Hook) State(server any, state map[string]any) {
-	state["server"] = server
-	line := must(json.Marshal(state))
+	values := map[string]any{"server": server}
+	for key, value := range state {
+		values[key] = value
+	}
+	if role, ok := state["role"]; ok {
+		values["role"] = h.roleName(role)
+	}
+	if reflect.ValueOf(state["log"]).Kind() == reflect.Map {
+		values["log"] = h.listEntries(state["log"])
+	}
+	line := h.encode(values)
 	if last, _ := h.last.Swap(server, string(line)); last != string(line) {
-		h.write(json.RawMessage(line))
+		h.write(line)
 	}
 }
 
@@ -49,7 +77,7 @@ func (h *Hook) Restart(server any) {
 
 // Call takes a request before it is sent. Give the reply to the result, before the caller acts on it.
 func (h *Hook) Call(from, to, request any) (returned func(reply any)) {
-	line := message(from, to, request)
+	line := h.message(from, to, request)
 	return func(reply any) {
 		line["reply"] = reply
 		h.write(line)
@@ -57,22 +85,61 @@ func (h *Hook) Call(from, to, request any) (returned func(reply any)) {
 }
 
 // Send records a request or a reply that is a message of its own, when it is sent.
-func (h *Hook) Send(from, to, body any) { h.write(message(from, to, body)) }
+func (h *Hook) Send(from, to, body any) { h.write(h.message(from, to, body)) }
 
 // Applied records that a server has applied a command.
 func (h *Hook) Applied(server, index, command any) {
 	h.write(map[string]any{"server": server, "applied": map[string]any{"index": index, "entry": command}})
 }
 
-func message(from, to, body any) map[string]any {
-	return map[string]any{"from": from, "to": to, "call": fmt.Sprintf("%T", body), "request": json.RawMessage(must(json.Marshal(body)))}
+// The helpers are methods, so that they take no name from your package.
+
+func (h *Hook) roleName(role any) any {
+	if named, ok := role.(fmt.Stringer); ok {
+		return named.String()
+	}
+	if h.encode(role)[0] != '"' {
+		panic(fmt.Sprintf(`tracecheck: the role %v has no name; pass "follower", "candidate" or "leader", or give %T a String method`, role, role))
+	}
+	return role
 }
 
-func (h *Hook) write(line any) { must(h.file.Write(append(must(json.Marshal(line)), '\n'))) }
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
+// listEntries turns a map from indexes to entries into a list.
+func (h *Hook) listEntries(log any) []any {
+	var entries map[int]map[string]json.RawMessage
+	h.must(json.Unmarshal(h.encode(log), &entries))
+	var indexes []int
+	for index := range entries {
+		indexes = append(indexes, index)
 	}
-	return value
+	sort.Ints(indexes)
+	list := []any{}
+	for _, index := range indexes {
+		entries[index]["index"] = h.encode(index)
+		list = append(list, entries[index])
+	}
+	return list
+}
+
+func (h *Hook) message(from, to, body any) map[string]any {
+	return map[string]any{"from": from, "to": to, "call": fmt.Sprintf("%T", body), "request": h.encode(body)}
+}
+
+func (h *Hook) write(line any) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	_, err := fmt.Fprintf(h.file, "{\"time\":%d,%s\n", time.Now().UnixNano(), h.encode(line)[1:])
+	h.must(err)
+}
+
+func (h *Hook) encode(value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	h.must(err)
+	return text
+}
+
+func (*Hook) must(err error) {
+	if err != nil {
+		panic(fmt.Errorf("tracecheck: %w", err))
+	}
 }

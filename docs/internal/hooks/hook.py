@@ -13,36 +13,71 @@ import dataclasses
 import enum
 import json
 import os
-from collections.abc import Callable, Sequence
+import threading
+import time
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any
 
 
-def plain(value: object) -> object:
+def plain(value: Any) -> Any:
+    """Returns a copy of a value that has only the types of JSON."""
+    if value is None or isinstance(value, (str, int, float)):
+        return value
     if isinstance(value, enum.Enum):
         return value.name
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return value.hex()
     if dataclasses.is_dataclass(value):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    return value.hex() if isinstance(value, bytes) else vars(value)
+        return {field.name: plain(getattr(value, field.name)) for field in dataclasses.fields(value)}
+    if hasattr(value, "_asdict"):
+        return plain(value._asdict())
+    if isinstance(value, Mapping):
+        return {str(plain(key)): plain(item) for key, item in value.items()}
+    if isinstance(value, (set, frozenset)):
+        return sorted(map(plain, value), key=repr)
+    if isinstance(value, Collection):
+        return [plain(item) for item in value]
+    if hasattr(value, "__dict__"):
+        return plain(vars(value))
+    if type(value).__module__.split(".")[0] in ("datetime", "decimal", "pathlib", "uuid"):
+        return str(value)
+    if hasattr(value, "__slots__"):
+        return {name: plain(getattr(value, name, None)) for base in type(value).__mro__ for name in getattr(base, "__slots__", ())}
+    raise TypeError(f"tracecheck: cannot record a {type(value).__name__}; pass a list, a dict or a string")
+
+
+def role_name(role: object) -> str:
+    if isinstance(role, enum.Enum):
+        return role.name
+    if isinstance(role, str):
+        return role
+    raise TypeError(f'tracecheck: the role {role!r} has no name; pass "follower", "candidate" or "leader", or an Enum')
 
 
 def message(sender: object, to: object, body: object) -> dict[str, object]:
-    fields = body._asdict() if hasattr(body, "_asdict") else body
-    return {"from": sender, "to": to, "call": type(body).__name__, "request": json.loads(json.dumps(fields, default=plain))}
+    return {"from": sender, "to": to, "call": type(body).__name__, "request": plain(body)}
 
 
 class Hook:
-    def __init__(self, path: str, voters: Sequence[object] = ()) -> None:
-        """Begins a trace. Without voters, it adds to one that another process has begun."""
+    def __init__(self, path: "str | os.PathLike[str]", voters: Iterable[object] = (), **header: object) -> None:
+        """Begins a trace, whose header may have further keys, such as profile. Without voters, it adds to one that another process has begun."""
+        voters = list(voters)
         self.file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | (os.O_TRUNC if voters else 0), 0o644)
-        self.last: dict[object, str] = {}  # the last state of each server
+        self.lock = threading.Lock()  # keeps the lines in the order of their times
+        self.last: dict[object, object] = {}  # the last state of each server
         if voters:
-            self.write({"tracecheck": 1, "voters": list(voters), "wholeRun": True})
+            self.write({"tracecheck": 1, "voters": voters, "wholeRun": True, **header})
 
-    def state(self, server: object, **state: object) -> None:
+    def state(self, server: object, **state: Any) -> None:
         """Records the state of a server, unless it is unchanged."""
-        line = json.dumps({"server": server, **state}, default=plain)
+        if "role" in state:
+            state["role"] = role_name(state["role"])
+        if isinstance(state.get("log"), Mapping):
+            state["log"] = [{"index": index, **plain(entry)} for index, entry in sorted(state["log"].items())]
+        line = plain({"server": server, **state})
         if self.last.get(server) != line:
             self.last[server] = line
-            os.write(self.file, f"{line}\n".encode())
+            self.write(line)
 
     def restart(self, server: object) -> None:
         """Records that a server has started again. Its next state is the one that it has loaded from its disk."""
@@ -62,4 +97,7 @@ class Hook:
         self.write({"server": server, "applied": {"index": index, "entry": command}})
 
     def write(self, line: dict[str, object]) -> None:
-        os.write(self.file, f"{json.dumps(line, default=plain)}\n".encode())
+        with self.lock:
+            if "tracecheck" not in line:
+                line = {"time": time.time_ns(), **line}
+            os.write(self.file, f"{json.dumps(plain(line))}\n".encode())

@@ -1,41 +1,75 @@
-//! Records a Raft for tracecheck. It needs the crates serde and serde_json.
-//!
-//!     let hook = Hook::new("trace.ndjson", &[1, 2, 3]);  // once for each test, with the voters
-//!     hook.state(me, json!({"role": "leader", "term": 2, "votedFor": 1, "commitIndex": 1, "log": entries}));
-//!     let call = message(me, peer, &request);            // before a call
-//!     hook.returned(call, &reply);                       // after it, with None::<()> if it has failed
-//!
-//! Write the state after every step, under the server's lock and before the step's messages can arrive. Never write it on a timer.
-//! Record nothing of an instance that the test has killed. See tracecheck help recorders.
+// Records a Raft for tracecheck. It needs the crates serde and serde_json.
+//
+//     let hook = Hook::new("trace.ndjson", &[1, 2, 3]);  // once for each test, with the voters
+//     hook.state(me, json!({"role": "leader", "term": 2, "votedFor": 1, "commitIndex": 1, "log": entries}));
+//     let call = message(me, peer, &request);            // before a call
+//     hook.returned(call, &reply);                       // after it, with None::<()> if it has failed
+//
+// Write the state after every step, under the server's lock and before the step's messages can arrive. Never write it on a timer.
+// Record nothing of an instance that the test has killed. See tracecheck help recorders.
 use serde::Serialize;
 use serde_json::{json, Value};
-use std::{any::type_name_of_val, collections::HashMap, fs::File, io::Write, sync::Mutex};
+use std::time::UNIX_EPOCH;
+use std::{any::type_name_of_val, collections::HashMap, fs::File, io::Write, path::Path, sync::Mutex};
 
 pub struct Hook {
-    file: File,
+    file: Mutex<File>,                   // the lock keeps the lines in the order of their times
     last: Mutex<HashMap<String, Value>>, // the last state of each server
 }
 
 /// Takes a request before it is sent, or a reply that is a message of its own.
+#[allow(dead_code)]
 pub fn message(from: impl Serialize, to: impl Serialize, body: &impl Serialize) -> Value {
     json!({"from": from, "to": to, "call": type_name_of_val(body), "request": body})
 }
 
+/// Returns the name of a role. Serde writes a variant with fields as {"Leader": {…}}.
+fn role_name(role: &Value) -> Value {
+    let is_role = |name: &String| ["follower", "candidate", "leader", "learner"].iter().any(|r| name.to_lowercase().contains(r));
+    match role {
+        Value::String(_) => role.clone(),
+        Value::Object(variant) if variant.len() == 1 && variant.keys().all(is_role) => json!(variant.keys().next()),
+        _ => panic!(r#"tracecheck: the role {role} has no name; pass "follower", "candidate" or "leader""#),
+    }
+}
+
+/// Turns a map from indexes to entries into a list.
+fn list_entries(log: &serde_json::Map<String, Value>) -> Value {
+    let mut list = Vec::new();
+    for (index, mut entry) in log.clone() {
+        entry["index"] = json!(index.parse::<u64>().expect("tracecheck: the log must be a list, or a map from indexes to entries"));
+        list.push(entry);
+    }
+    list.sort_by_key(|entry| entry["index"].as_u64());
+    json!(list)
+}
+
+#[allow(dead_code)]
 impl Hook {
     /// Begins a trace. Without voters, it adds to one that another process has begun.
-    pub fn new(path: &str, voters: &[impl Serialize]) -> Hook {
-        let file = File::options().create(true).append(true).open(path).expect("the trace cannot be opened");
-        let hook = Hook { file, last: Mutex::default() };
-        if !voters.is_empty() {
-            File::create(path).expect("the trace cannot be emptied");
-            hook.send(json!({"tracecheck": 1, "voters": voters, "wholeRun": true}));
+    pub fn new(path: impl AsRef<Path>, voters: impl IntoIterator<Item = impl Serialize>) -> Hook {
+        Hook::with_header(path, json!({"voters": Vec::from_iter(voters)}))
+    }
+
+    /// Begins a trace whose header has "voters" and further keys, such as "profile".
+    pub fn with_header(path: impl AsRef<Path>, mut header: Value) -> Hook {
+        if header["voters"] != json!([]) {
+            header["wholeRun"] = json!(header["wholeRun"] != false);
+            std::fs::write(&path, format!("{{\"tracecheck\":1,{}\n", &header.to_string()[1..])).expect("the trace cannot be begun");
         }
-        hook
+        let file = File::options().create(true).append(true).open(path).expect("the trace cannot be opened");
+        Hook { file: Mutex::new(file), last: Mutex::default() }
     }
 
     /// Records the state of a server, unless it is unchanged.
     pub fn state(&self, server: impl Serialize, mut state: Value) {
         state["server"] = json!(server);
+        if let Some(role) = state.get_mut("role") {
+            *role = role_name(role);
+        }
+        if let Some(log) = state["log"].as_object() {
+            state["log"] = list_entries(log);
+        }
         if self.last.lock().unwrap().insert(state["server"].to_string(), state.clone()).as_ref() != Some(&state) {
             self.send(state);
         }
@@ -59,6 +93,11 @@ impl Hook {
 
     /// Records a line. If replies are messages of their own, give it each `message` when that is sent.
     pub fn send(&self, line: Value) {
-        (&self.file).write_all(format!("{line}\n").as_bytes()).expect("the trace cannot be written");
+        let mut text = format!("{line}\n");
+        let mut file = self.file.lock().unwrap();
+        if line.get("tracecheck").is_none() {
+            text.insert_str(1, &format!("\"time\":{},", UNIX_EPOCH.elapsed().unwrap().as_nanos()));
+        }
+        file.write_all(text.as_bytes()).expect("the trace cannot be written");
     }
 }

@@ -7,12 +7,27 @@
 //
 // Write the state after every step, before the next await and before the step's messages can arrive. Never write it on a timer.
 // Record nothing of an instance that the test has killed. See tracecheck help recorders.
+import { Buffer } from "node:buffer";
 import { appendFileSync, writeFileSync } from "node:fs";
+import { performance } from "node:perf_hooks";
 
 type Server = string | number;
 
+function plain(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key]; // a Buffer has already been through its toJSON
+  if (ArrayBuffer.isView(original)) return Buffer.from(original.buffer, original.byteOffset, original.byteLength).toString("hex");
+  if (value instanceof Map) return Object.fromEntries(value);
+  if (value instanceof Object && Symbol.iterator in value) return Array.from(value as Iterable<unknown>);
+  return typeof value === "bigint" ? Number(value) : (value ?? null);
+}
+
 function json(value: unknown): string {
-  return JSON.stringify(value, (_, v: unknown) => (typeof v === "bigint" ? Number(v) : (v ?? null)));
+  return JSON.stringify(value, plain);
+}
+
+/** Turns a map from indexes to entries into a list. */
+function listEntries(log: Map<unknown, object>): object[] {
+  return Array.from(log, ([index, entry]) => ({ ...entry, index: Number(index) })).sort((a, b) => a.index - b.index);
 }
 
 function message(from: Server, to: Server, call: string, body: object): object {
@@ -23,16 +38,22 @@ export class Hook {
   private readonly path: string;
   private readonly last = new Map<Server, string>(); // the last state of each server
 
-  /** Begins a trace. Without voters, it adds to one that another process has begun. */
-  constructor(path: string, voters: Server[] = []) {
+  /** Begins a trace, whose header may have further keys, such as profile. Without voters, it adds to one that another process has begun. */
+  constructor(path: string, voters: Iterable<Server> = [], header: object = {}) {
     this.path = path;
-    if (voters.length > 0) writeFileSync(path, json({ tracecheck: 1, voters, wholeRun: true }) + "\n");
+    const list = Array.from(voters);
+    if (list.length > 0) writeFileSync(path, json({ tracecheck: 1, voters: list, wholeRun: true, ...header }) + "\n");
   }
 
   /** Records the state of a server, unless it is unchanged. */
   state(server: Server, state: object): void {
-    const line = json({ server, ...state });
-    if (this.last.get(server) !== line) appendFileSync(this.path, line + "\n");
+    const values: Record<string, unknown> = { server, ...state };
+    if ("role" in values && typeof values["role"] !== "string") {
+      throw new TypeError(`tracecheck: the role ${json(values["role"])} has no name; pass "follower", "candidate" or "leader", or Role[role] for an enum`);
+    }
+    if (values["log"] instanceof Map) values["log"] = listEntries(values["log"]);
+    const line = json(values);
+    if (this.last.get(server) !== line) this.write(JSON.parse(line) as object);
     this.last.set(server, line);
   }
 
@@ -58,6 +79,7 @@ export class Hook {
   }
 
   private write(line: object): void {
-    appendFileSync(this.path, json(line) + "\n");
+    const time = Math.round((performance.timeOrigin + performance.now()) * 1000); // in microseconds; Date is too coarse
+    appendFileSync(this.path, json({ time, ...line }) + "\n");
   }
 }

@@ -1,9 +1,12 @@
 package hooks
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,60 +15,81 @@ import (
 	"github.com/tracecheck/tracecheck"
 )
 
-// In each test, server b votes twice in term 1, which its calls show, and forgets that term, which its states show. The hooks in Rust,
-// Java and TypeScript need libraries, so `make test-manual` runs them.
+var libraries = flag.Bool("libraries", false, "also test the hooks whose projects download libraries")
 
-func TestHookInGo(t *testing.T) {
-	type ask struct{ Term, LastLogIndex, LastLogTerm int }
-	type vote struct {
-		Term        int
-		VoteGranted bool
+// TestHooksInProjects pastes each hook into a project in testdata, and runs that language's test command. Each project requires
+// that a role without a name fails, and writes two traces:
+//
+//   - In faults.ndjson, server b votes twice in term 1, which its calls show, and forgets that term, which its states show.
+//   - values.ndjson is made from the language's enums and collections, and must equal the one in testdata.
+func TestHooksInProjects(t *testing.T) {
+	for _, project := range []struct {
+		name, hook, command string
+		downloads           bool
+	}{
+		{"go", "hook.go", "go mod init example.com/raft && go mod edit -go=1.20 && go test -count=1", false},
+		{"python", "hook.py", "python3 -m unittest", false},
+		{"rust", "src/hook.rs", "cargo test --quiet", true},
+		{"java", "src/test/java/Hook.java", "mvn --quiet --batch-mode test", true},
+		{"typescript", "hook.ts", "npm install --silent && npm test", true},
+	} {
+		t.Run(project.name, func(t *testing.T) {
+			if project.downloads && !*libraries {
+				t.Skip("it needs -libraries")
+			}
+			if _, err := exec.LookPath(strings.Fields(project.command)[0]); err != nil {
+				t.Skip(err)
+			}
+			dir := t.TempDir()
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", project.name))))
+			require.NoError(t, os.WriteFile(filepath.Join(dir, project.hook), []byte(read(t, filepath.Base(project.hook))), 0o644))
+			test := exec.Command("sh", "-c", project.command)
+			test.Dir = dir
+			out, err := test.CombinedOutput()
+			require.NoError(t, err, "%s", out)
+
+			report, err := tracecheck.CheckFiles([]string{filepath.Join(dir, "faults.ndjson")}, tracecheck.Options{})
+			require.NoError(t, err)
+			assert.ErrorContains(t, report.Err(), "violation P02")
+			assert.ErrorContains(t, report.Err(), "violation V01")
+			assert.JSONEq(t, asList(read(t, "testdata/values.ndjson")), asList(read(t, filepath.Join(dir, "values.ndjson"))))
+		})
 	}
-	path := filepath.Join(t.TempDir(), "trace.ndjson")
-	hook := NewHook(path, "a", "b", "c")
-	defer hook.file.Close()
-	hook.State("a", map[string]any{"role": "candidate", "term": 1, "votedFor": "a"})
-	hook.State("b", map[string]any{"role": "follower", "term": 1, "votedFor": "a"})
-	hook.Call("a", "c", ask{Term: 1})(nil)
-	hook.Call("a", "b", ask{Term: 1})(vote{1, true})
-	hook.Restart("b")
-	hook.State("b", map[string]any{"role": "follower", "term": 0, "votedFor": nil})
-	hook.Send("c", "b", ask{Term: 1})
-	hook.Send("b", "c", vote{1, true})
-	hook.Applied("a", 1, "x")
-	findsBoth(t, path)
 }
 
-func TestHookInPython(t *testing.T) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("there is no python3 here")
+// TestAFileForEachProcess: the times put the lines in order, although each command has an older time stamp of its own.
+func TestAFileForEachProcess(t *testing.T) {
+	dir, voters := t.TempDir(), []string{"a", "b", "c"}
+	hooks := map[string]*Hook{}
+	state := func(server, role string, term int, vote any, commit int, log ...any) {
+		hooks[server].State(server, map[string]any{"role": role, "term": term, "votedFor": vote, "commitIndex": commit, "log": log})
 	}
-	hook, err := os.ReadFile("hook.py")
+	for _, server := range voters {
+		hooks[server] = NewHook(filepath.Join(dir, server+".ndjson"), voters)
+		defer hooks[server].file.Close()
+		state(server, "follower", 0, nil, 0)
+	}
+	entry := map[string]any{"term": 1, "command": map[string]any{"timestamp": 1700000000}}
+	state("b", "candidate", 1, "b", 0)
+	state("c", "follower", 1, "b", 0)
+	state("b", "leader", 1, "b", 0)
+	state("b", "leader", 1, "b", 0, entry)
+	state("a", "follower", 1, nil, 0, entry)
+	state("b", "leader", 1, "b", 1, entry)
+	state("a", "follower", 1, nil, 1, entry)
+	report, err := tracecheck.CheckFiles([]string{dir}, tracecheck.Options{})
 	require.NoError(t, err)
-	run := exec.Command("python3", "-c", string(hook)+`
-Ask = dataclasses.make_dataclass("Ask", ["term", "last_log_index", "last_log_term"])
-Vote = dataclasses.make_dataclass("Vote", ["term", "vote_granted"])
-Role = enum.Enum("Role", "FOLLOWER CANDIDATE")
-hook = Hook("trace.ndjson", ["a", "b", "c"])
-hook.state("a", role=Role.CANDIDATE, term=1, votedFor="a")
-hook.state("b", role=Role.FOLLOWER, term=1, votedFor="a")
-hook.call("a", "c", Ask(1, 0, 0))(None)
-hook.call("a", "b", Ask(1, 0, 0))(Vote(1, True))
-hook.restart("b")
-hook.state("b", role=Role.FOLLOWER, term=0, votedFor=None)
-hook.send("c", "b", Ask(1, 0, 0))
-hook.send("b", "c", Vote(1, True))
-hook.applied("a", 1, "x")
-`)
-	run.Dir = t.TempDir()
-	out, err := run.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	findsBoth(t, filepath.Join(run.Dir, "trace.ndjson"))
+	assert.NoError(t, report.Err())
 }
 
-func findsBoth(t *testing.T, path string) {
-	report, err := tracecheck.CheckFiles([]string{path}, tracecheck.Options{})
+func read(t *testing.T, path string) string {
+	text, err := os.ReadFile(path)
 	require.NoError(t, err)
-	assert.ErrorContains(t, report.Err(), "violation P02")
-	assert.ErrorContains(t, report.Err(), "violation V01")
+	return string(text)
+}
+
+// asList makes one JSON value of a trace. A time of at least microseconds that begins its line becomes 0.
+func asList(trace string) string {
+	trace = regexp.MustCompile(`(?m)^{"time": ?\d{16,19},`).ReplaceAllString(trace, `{"time":0,`)
+	return "[" + strings.ReplaceAll(strings.TrimSpace(trace), "\n", ",") + "]"
 }

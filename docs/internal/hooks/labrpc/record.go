@@ -14,9 +14,15 @@ import (
 	"time"
 )
 
+// trace is the recording of one test.
+type trace struct {
+	*os.File
+	servers map[int]*instance // the latest instance of each
+}
+
 // instance is a server from its start until the tester kills it.
 type instance struct {
-	trace  *os.File
+	trace  *trace
 	me     int
 	self   interface{} // the name of its end towards itself
 	killed bool
@@ -25,7 +31,7 @@ type instance struct {
 
 var (
 	recording sync.Mutex // guards all of these, and orders the lines
-	traces    = map[*testing.T]*os.File{}
+	traces    = map[*testing.T]*trace{}
 	runs      = map[string]int{} // by the name of a test
 	instances = map[*ClientEnd]*instance{}
 	receivers = map[*ClientEnd]int{}
@@ -46,13 +52,14 @@ func Record(t *testing.T, ends []*ClientEnd, me int) {
 		for i := range voters {
 			voters[i] = i
 		}
-		traces[t] = file
-		write(file, object{"tracecheck": 1, "voters": voters, "wholeRun": true})
+		traces[t] = &trace{File: file, servers: map[int]*instance{}}
+		write(traces[t], object{"tracecheck": 1, "voters": voters, "wholeRun": true})
 	}
-	for _, old := range instances {
-		old.killed = old.killed || old.trace == traces[t] && old.me == me
+	if old := traces[t].servers[me]; old != nil {
+		old.killed = true
 	}
 	in := &instance{trace: traces[t], me: me, self: ends[me].endname}
+	in.trace.servers[me] = in
 	for to, end := range ends {
 		instances[end], receivers[end] = in, to
 	}
@@ -81,11 +88,14 @@ func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	}
 	request, err := json.Marshal(args) // now, since its entries may share their memory with the log
 	must(err)
-	if in.mutex.awaitState(); !in.lives() {
+	if in.mutexOf(in.me).awaitState(); !in.lives() {
 		time.Sleep(100 * time.Millisecond)
 		return false
 	}
 	answered := e.call(method, args, reply)
+	if answered { // an event loop may answer before it releases its lock
+		in.mutexOf(to).awaitState()
+	}
 
 	recording.Lock()
 	defer recording.Unlock()
@@ -96,6 +106,16 @@ func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	}
 	write(in.trace, line)
 	return answered
+}
+
+// mutexOf returns the lock of a server in the same test, or nil if that is not watched.
+func (in *instance) mutexOf(server int) *Mutex {
+	recording.Lock()
+	defer recording.Unlock()
+	if other := in.trace.servers[server]; other != nil {
+		return other.mutex
+	}
+	return nil
 }
 
 func (in *instance) lives() bool {
@@ -112,7 +132,8 @@ func Applied(t *testing.T, server, index int, command interface{}) {
 }
 
 // State is what a server shows after each step. VotedFor is -1 or a nil pointer if it has not voted. The indexes count as those in
-// its requests do. LastApplied and Log are optional. Log is only for tests without snapshots: the entries from index 1, each with its Term and its Command.
+// its requests do. LastApplied is the last index that was applied, and not the next one. It is optional, and so is Log, which is only for
+// tests without snapshots: the entries from index 1, each with its Term and its Command.
 type State struct {
 	Leader, Candidate                                                        bool
 	Term, VotedFor, CommitIndex, LastApplied, LastLogIndex, LastLogTerm, Log interface{}
@@ -175,7 +196,7 @@ func (m *Mutex) Unlock() {
 	m.RWMutex.Unlock()
 }
 
-// awaitState holds a request back until the step that has sent it is recorded. It gives up, since its own caller may have the lock.
+// awaitState holds a request or a reply back until the step that has sent it is recorded. It gives up, since its own caller may have the lock.
 func (m *Mutex) awaitState() {
 	if m == nil {
 		return
@@ -186,7 +207,7 @@ func (m *Mutex) awaitState() {
 	}
 }
 
-func write(trace *os.File, line interface{}) { must(json.NewEncoder(trace).Encode(line)) }
+func write(to *trace, line interface{}) { must(json.NewEncoder(to).Encode(line)) }
 
 func must(err error) {
 	if err != nil {

@@ -1,7 +1,9 @@
 package labrpc
 
 import (
+	"os"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -93,6 +95,22 @@ func TestAKilledInstanceIsSetAside(t *testing.T) {
 	require.True(t, l.servers[2].campaign(2, 1))
 	require.True(t, l.servers[2].campaign(2, 0))
 	assert.NoError(t, verdict(t).Err())
+}
+
+func TestAReplyWaitsForTheStateOfItsSender(t *testing.T) {
+	l := newLab(t)
+	voter := l.servers[1]
+	l.servers[0].ends[1].handle = func(_, reply interface{}) bool {
+		voter.mu.Lock()
+		voter.state.Term, voter.state.VotedFor = 1, 0
+		*reply.(*voteReply) = voteReply{1, true}
+		time.AfterFunc(time.Millisecond, voter.mu.Unlock)
+		return true
+	}
+	require.True(t, l.servers[0].campaign(0, 1))
+	text, err := os.ReadFile(traces[t].Name())
+	require.NoError(t, err)
+	assert.Regexp(t, `"server":1,"term":1,"votedFor":0}\n.*"VoteGranted":true`, string(text))
 }
 
 func TestTheFolderShowsALostTermAndReplicasThatDiffer(t *testing.T) {
