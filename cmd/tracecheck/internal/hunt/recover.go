@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/stall"
 )
 
 // This file tests liveness. Once all faults have ended, the cluster must accept a write, and every voter must catch up. If it does
@@ -102,11 +103,12 @@ func (r *run) awaitVoters(g goal) {
 		for _, s := range lagging() {
 			at := approach{s, min(s.matched, g.matched), min(s.life.applied, g.applied), s.probed}
 			since[at] = cmp.Or(since[at], r.now())
-			way, overdue := r.howStuck(s), r.now() >= since[at]+patience
+			progress := r.progressOf(s, g, r.now()-began)
+			way, overdue := howStuck(progress), r.now() >= since[at]+patience
 			if r.hides(way.rule) && (overdue || s.excused || way == repeatsSnapshot) {
 				done[s], s.excused = true, true
 			} else if overdue {
-				r.record.event(map[string]any{"stuck": s.name, "how": way.how, "why": r.whyStuck(s, g, r.now()-began)})
+				r.record.event(map[string]any{"stuck": s.name, "how": way.how, "why": r.whyStuck(s, progress, r.now()-began)})
 				r.stalled, r.stopped = true, true
 				return
 			}
@@ -123,33 +125,34 @@ var (
 	repeatsSnapshot = stuck{"snapshot", "snapshot-repeated"}
 )
 
-func (r *run) howStuck(s *server) stuck {
+// progressOf describes a member that has not reached the goal.
+func (r *run) progressOf(s *server, g goal, waited time.Duration) *stall.Progress {
 	const often = 5
+	p := &stall.Progress{Newest: g.matched, Offered: s.offered, Matched: s.matched, Committed: g.applied, Applied: s.life.applied, Snapshot: s.snapshotAt}
+	p.Overdue[stall.SendsNothing] = r.isSilent(s)
+	p.Overdue[stall.RepeatsSnapshot] = s.snapshotsRun >= often
+	p.Overdue[stall.DoesNotApply] = true // if nothing else keeps it from the goal
+	if s.name != r.leader {
+		p.Overdue[stall.Unasked] = min(r.now()-s.requestedAt, waited) > r.recoveryPatience()/2
+		p.Overdue[stall.Rejects] = s.answers == 0
+		p.Overdue[stall.Lags] = s.matched < g.matched
+	}
+	return p
+}
+
+func howStuck(p *stall.Progress) stuck {
 	switch {
-	case r.isSilent(s):
+	case p.Overdue[stall.SendsNothing]:
 		return staysSilent
-	case s.snapshotsRun >= often:
+	case p.Overdue[stall.RepeatsSnapshot]:
 		return repeatsSnapshot
 	}
 	return staysBehind
 }
 
-func (r *run) whyStuck(s *server, g goal, waited time.Duration) string {
-	seen := fmt.Sprintf("has applied entries only up to %d, and not %d", s.life.applied, g.applied)
-	unasked, follows := min(r.now()-s.requestedAt, waited), s.name != r.leader
-	switch way := r.howStuck(s); {
-	case follows && unasked > r.recoveryPatience()/2: // then the fault is the leader's
-		seen = fmt.Sprintf("has been sent no request by its leader for %v", unasked.Round(time.Second))
-	case way == staysSilent:
-		seen = fmt.Sprintf("has sent no message for %v", (r.now() - s.heardAt).Round(time.Second))
-	case way == repeatsSnapshot:
-		seen = fmt.Sprintf("has accepted the snapshot at %d again and again, %d times", s.snapshotAt, s.snapshotsRun)
-	case follows && s.answers == 0:
-		seen = "accepts no request of its leader"
-	case follows && s.matched < g.matched:
-		seen = fmt.Sprintf("has not acknowledged entry %d", g.matched)
-	}
-	return fmt.Sprintf("server %s %s, although the network has been whole for %v, and %s leads term %d", s.name, seen, waited.Round(time.Second), r.leader, r.term)
+func (r *run) whyStuck(s *server, p *stall.Progress, waited time.Duration) string {
+	d, _ := p.Diagnose()
+	return fmt.Sprintf("server %s %s, although the network has been whole for %v, and %s leads term %d", s.name, d.Seen, waited.Round(time.Second), r.leader, r.term)
 }
 
 // finish ends a run with a healed cluster, and reads all that was ever written.

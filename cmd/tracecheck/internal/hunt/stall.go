@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/stall"
 )
 
-// stall is what the servers have sent while a healed cluster made no progress.
-type stall struct {
+// standstill is what the servers have sent while a healed cluster made no progress.
+type standstill struct {
 	messages []*message // of the second half of the wait, when the faults no longer explain anything
 	nodes    int
 	leader   string // the last one, with its term
@@ -17,8 +18,8 @@ type stall struct {
 }
 
 // stallSince returns the stall that the messages from some number on show.
-func (r *run) stallSince(number int) stall {
-	s := stall{messages: r.since(number, without()), nodes: len(r.voters()), leader: r.leader, term: r.term, voters: map[string][]string{}}
+func (r *run) stallSince(number int) standstill {
+	s := standstill{messages: r.since(number, without()), nodes: len(r.voters()), leader: r.leader, term: r.term, voters: map[string][]string{}}
 	for name, member := range r.servers {
 		s.voters[name] = member.voters
 	}
@@ -26,7 +27,7 @@ func (r *run) stallSince(number int) stall {
 }
 
 // senders returns who has sent a message of some sort.
-func (s stall) senders(sort rule) map[string]bool {
+func (s standstill) senders(sort rule) map[string]bool {
 	names := map[string]bool{}
 	for _, m := range s.messages {
 		if sort(m) {
@@ -37,7 +38,7 @@ func (s stall) senders(sort rule) map[string]bool {
 }
 
 // ledTerms returns in how many terms a leader has sent requests.
-func (s stall) ledTerms() int {
+func (s standstill) ledTerms() int {
 	terms := map[uint64]bool{}
 	for _, m := range s.messages {
 		if m.is(replicate, snapshot) {
@@ -48,7 +49,7 @@ func (s stall) ledTerms() int {
 }
 
 // explain names the first step on the way of a write that the messages do not show, and where to look for its cause.
-func (s stall) explain() (seen, lookAt string) {
+func (s standstill) explain() (seen, lookAt string) {
 	switch terms := s.ledTerms(); {
 	case len(s.messages) == 0:
 		return "The servers have stopped sending messages", "locks, and timers that are not restarted"
@@ -60,7 +61,7 @@ func (s stall) explain() (seen, lookAt string) {
 	return s.withLeader()
 }
 
-func (s stall) withoutLeader() (seen, lookAt string) {
+func (s standstill) withoutLeader() (seen, lookAt string) {
 	grants := func(m *message) bool { return m.is(vote, preVote) && m.agrees }
 	switch veto := s.vetoOfNonVoter(); {
 	case veto != nil:
@@ -69,14 +70,14 @@ func (s stall) withoutLeader() (seen, lookAt string) {
 	case len(s.senders(only(ask, preAsk))) == 0:
 		return "Nobody leads, and nobody asks for votes", "the election timer of a server that has stepped down or restarted"
 	case len(s.senders(grants)) == 0:
-		return "Servers ask for votes, but none is granted", "how votedFor is reset in a new term, and how logs are compared"
+		return "Servers ask for votes, but none is granted", stall.CauseOfLostElections(false)
 	}
-	return "Votes are granted, but nobody becomes leader", "how votes are counted, and whether the election timeouts are random"
+	return "Votes are granted, but nobody becomes leader", stall.CauseOfLostElections(true)
 }
 
 // vetoOfNonVoter returns a rejected vote that counts for the candidate, from a server that never campaigns because it takes itself
 // for no voter. It returns nil if there is none.
-func (s stall) vetoOfNonVoter() *message {
+func (s standstill) vetoOfNonVoter() *message {
 	candidates := s.senders(only(ask, preAsk))
 	for _, m := range s.messages {
 		own := s.voters[m.from]
@@ -88,7 +89,7 @@ func (s stall) vetoOfNonVoter() *message {
 	return nil
 }
 
-func (s stall) withLeader() (seen, lookAt string) {
+func (s standstill) withLeader() (seen, lookAt string) {
 	leads := fmt.Sprintf("%s leads term %d", s.leader, s.term)
 	answers := func(agrees bool) int {
 		return len(s.senders(func(m *message) bool { return m.is(ack, installed) && m.to == s.leader && m.agrees == agrees }))

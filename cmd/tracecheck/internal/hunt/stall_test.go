@@ -27,7 +27,7 @@ func TestStallNamesTheMissingStep(t *testing.T) {
 		"no majority accepts":         {request(3, 1), answer("n1", false)},
 		"and a majority accepts":      {request(3, 1), answer("n1", true), answer("n2", false)},
 	} {
-		seen, _ := stall{messages, 3, "n0", 3, voters}.explain()
+		seen, _ := standstill{messages, 3, "n0", 3, voters}.explain()
 		require.Contains(t, seen, want)
 	}
 }

@@ -1,0 +1,98 @@
+package stall
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// patience is how many rounds of answered calls a wait must outlast.
+const patience = 10
+
+// Stall is a wait that is still open at the end of a recording.
+type Stall struct {
+	Group, Server string
+	Stage         Stage
+	First, Last   spec.Ref
+	Seen          string // what the lines show, as a clause
+	Advice        string // whole sentences about its usual causes
+}
+
+// Stalls returns the waits that are open now, at most one for each server and one for the elections.
+func (w *Watcher) Stalls(g *spec.Group) (all []Stall) {
+	if r := &w.reign; r.campaigns.calls >= patience {
+		name := g.NameOf(r.candidate)
+		all = append(all, Stall{
+			Group: g.Name, Server: name, Stage: Leader, First: r.campaigns.first, Last: r.campaigns.last,
+			Seen:   fmt.Sprintf("vote requests of %s were answered, the last for server %s, and nobody has won", prose.Plural(r.campaigns.calls, "term"), name),
+			Advice: "Look at " + CauseOfLostElections(r.voteGranted) + ". Cut links that leave no majority would look the same.",
+		})
+	}
+	for id := 1; id < len(w.servers); id++ {
+		if stall, ok := w.stallOf(g, spec.ID(id)); ok {
+			all = append(all, stall)
+		}
+	}
+	return all
+}
+
+func (w *Watcher) stallOf(g *spec.Group, id spec.ID) (Stall, bool) {
+	s := w.servers[id] // a copy
+	if s.heard == 0 || w.isRemoved(g, id) {
+		return Stall{}, false
+	}
+	s.waits[SendsNothing] = wait{s.heard, w.lastAnswer, w.answers - s.answersBefore}
+	s.Newest = w.reign.newest
+	applied, isShown := w.applied(&s)
+	s.Applied = applied
+	if !isShown || applied >= s.Committed {
+		s.end(DoesNotApply)
+	}
+	if s.Newest > 0 && s.Committed >= s.Newest { // no entry waits for it, so those replies were late
+		s.end(Rejects, RepeatsSnapshot, Lags)
+	}
+	for symptom := range numSymptoms {
+		round := 1
+		if s.Leads || symptom == SendsNothing { // the answers of all others were counted
+			round = g.Servers()
+		}
+		s.Overdue[symptom] = s.waits[symptom].calls >= patience*round
+	}
+	d, isStalled := s.Diagnose()
+	lasted, name := s.waits[d.Symptom], g.NameOf(id)
+	return Stall{
+		Group: g.Name, Server: name, Stage: d.Stage, First: lasted.first, Last: lasted.last,
+		Seen:   fmt.Sprintf("server %s %s; the wait has lasted %s", name, d.Seen, prose.Plural(lasted.calls, "answered call")),
+		Advice: "Look at " + d.LookAt + "." + w.otherExplanation(d),
+	}, isStalled
+}
+
+func (w *Watcher) isRemoved(g *spec.Group, id spec.ID) bool {
+	return w.config != 0 && !g.ConfigOf(w.config).IsVoter(id) && !g.ConfigOf(w.config).Learners.Has(id)
+}
+
+// otherExplanation says how a correct Raft could write the same lines, other than by being slow.
+func (w *Watcher) otherExplanation(d Diagnosis) string {
+	switch {
+	case d.Stage == Silent:
+		return " A cut link would look the same, and so would a server that the test has stopped."
+	case d.Stage == Apply:
+		return ""
+	case w.separateReplies:
+		return " A cut link that loses the replies would look the same."
+	case d.Symptom == Lags:
+		return " A link that loses or delays the requests with entries would look the same."
+	}
+	return ""
+}
+
+// HeldLock returns the stall of a server whose recorder has said that its lock is not released. takenAt is a place in its code.
+func HeldLock(g *spec.Group, id spec.ID, takenAt string, at spec.Ref) Stall {
+	name := g.NameOf(id)
+	return Stall{
+		Group: g.Name, Server: name, Stage: Lock, First: at, Last: at,
+		Seen:   fmt.Sprintf("server %s has not released the lock that it took at %s", name, takenAt),
+		Advice: "Look there for a deadlock: a send on a channel, a call or a second Lock under the lock, or a return without Unlock.",
+	}
+}
