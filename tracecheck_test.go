@@ -43,14 +43,15 @@ func TestSamples(t *testing.T) {
 			}
 			text, _, _ := strings.Cut(string(want), "\n\nwith -v:")
 			const folded = "-v shows each in full"
-			if !strings.Contains(text, folded) {
+			abridged := regexp.MustCompile(folded + "|more like the one")
+			if !abridged.MatchString(text) {
 				require.EqualError(t, report.Err(), text)
 				return
 			}
-			// A test has no -v, so Err has those findings in full of which the command shows the first line.
+			// A test has no -v, so Err has those findings in full of which the command shows the first line, or a count.
 			require.NotContains(t, report.Err().Error(), folded)
 			for line := range strings.SplitSeq(text, "\n") {
-				if !strings.Contains(line, folded) {
+				if !abridged.MatchString(line) {
 					require.ErrorContains(t, report.Err(), line)
 				}
 			}

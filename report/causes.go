@@ -45,9 +45,9 @@ func FindingsText(out io.Writer, r *Report, findings []*Finding, o TextOptions) 
 }
 
 func (w *writer) inFull(r *Report, findings []*Finding, o TextOptions) {
-	for _, fault := range r.faults(findings, o) {
-		if w.err == nil {
-			w.err = fault.text(w.w, o)
+	for _, alike := range r.alikeFaults(findings, o) {
+		if w.err == nil && !r.isExplainedEarlier(alike[0].proof, o) {
+			w.err = alike[0].text(w.w, o)
 		}
 	}
 }

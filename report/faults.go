@@ -2,9 +2,7 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 )
 
 // fault is the findings that show one thing. A log, a disk, status output and a client may all show that the data of one member
@@ -121,30 +119,4 @@ func (x fault) alsoRows() (rows []string) {
 		rows = append(rows, text+" ("+f.Pos.String()+")")
 	}
 	return rows
-}
-
-// countsByRule divides the number of violations in the headline among the rules: "5 of V01, 4 of I08".
-// It is empty if one rule has them all, if each rule has only one, or if some are not listed.
-func (r *Report) countsByRule() string {
-	var rules []string
-	var total uint64
-	counts := make(map[string]uint64)
-	for _, f := range r.Findings {
-		if f.class() != violation {
-			continue
-		}
-		rule := f.Rule.ID
-		if counts[rule] == 0 {
-			rules = append(rules, rule)
-		}
-		counts[rule] += 1 + uint64(f.Folded)
-		total += 1 + uint64(f.Folded)
-	}
-	if len(rules) < 2 || total == uint64(len(rules)) || total != r.Summary.Violations {
-		return ""
-	}
-	for k, rule := range rules {
-		rules[k] = fmt.Sprintf("%d of %s", counts[rule], rule)
-	}
-	return strings.Join(rules, ", ") + "; one faulty step can break several rules"
 }

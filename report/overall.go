@@ -14,6 +14,7 @@ import (
 func Overall(out io.Writer, rs []*Report) error {
 	w := &writer{w: out}
 	w.uncheckedOfPasses(rs)
+	w.rulesOfAll(rs)
 	w.printf("%s\n", overall(rs))
 	return w.err
 }
@@ -34,6 +35,7 @@ func OverallApart(out io.Writer, rs []*Report, why string) error {
 	}
 	w := &writer{w: out}
 	w.uncheckedOfPasses(rs)
+	w.rulesOfAll(rs)
 	w.printf("%s; checked apart, because %s\n", overall(rs), why)
 	return w.err
 }

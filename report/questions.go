@@ -40,7 +40,10 @@ func (r *Report) questions() (asked assume.List) {
 }
 
 // Asked is the questions that the summaries of a run have printed. The zero value has none.
-type Asked struct{ texts []string }
+type Asked struct {
+	texts     []string
+	explained map[explanation]*Report // the trace that has the full text of each broken rule
+}
 
 // isNew reports whether a question has not been printed, and notes that it now is. To a nil pointer all are new.
 func (a *Asked) isNew(text string) bool {

@@ -33,6 +33,11 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.unexplained(r, notable[:min(len(notable), 1)])
 		return w.err
 	}
+	onlyRepeats := r.onlyRepeats(o)
+	if onlyRepeats && r.isOfTest() { // one more test with the same bugs
+		w.brokenRules(r)
+		return w.err
+	}
 	entries := w.opening(r.entries())
 	if o.Verbose || !r.needsRows() {
 		w.questions(r, o.Asked)
@@ -44,11 +49,19 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 			entries[k].Next = ""
 		}
 	}
-	if o.AfterFindings && len(r.faults(r.Findings, o)) == 1 {
+	standsAbove := o.AfterFindings && !onlyRepeats && len(r.faults(r.Findings, o)) == 1
+	listsRules := r.needsListOfRules(standsAbove)
+	hasCause := len(r.accidents()) > 0 // it comes before the rules that it has broken
+	if listsRules && !hasCause {
+		w.brokenRules(r)
+	}
+	if standsAbove || listsRules {
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.repeats })
 	}
 	w.head(r, entries, "  ")
-	w.field("count", 100, r.countsByRule())
+	if listsRules && hasCause {
+		w.brokenRules(r)
+	}
 	w.data(r)
 	w.unreadData(r)
 	w.history(r)

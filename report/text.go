@@ -29,7 +29,7 @@ type TextOptions struct {
 	// BeforeSummary: the summary follows the findings, so one that its headline tells in full is not printed twice.
 	BeforeSummary bool
 
-	// Asked keeps the summaries of several traces from asking the same question. It may be nil.
+	// Asked keeps the summaries of several traces from asking the same question, and their texts from explaining the same rule. It may be nil.
 	Asked *Asked
 }
 
@@ -185,13 +185,14 @@ func Repeats(out io.Writer, f *Finding) error {
 func Afterwards(out io.Writer, r *Report, o TextOptions) (err error) {
 	printed := slices.DeleteFunc(slices.Clone(r.Findings), func(f *Finding) bool { return r.isLeftToSummary(f, o) })
 	o.Verbose = o.Verbose || !o.AfterFindings
-	for _, x := range r.faults(printed, o) {
-		for _, f := range x.agreeing {
-			err = errors.Join(err, Withdrawn(out, f))
-		}
-		err = errors.Join(err, Withdrawn(out, x.proof), Repeats(out, x.proof))
+	for _, f := range printed {
+		err = errors.Join(err, Withdrawn(out, f))
 	}
-	return err
+	w := &writer{w: out, err: err}
+	for _, alike := range r.alikeFaults(printed, o) {
+		w.repeats(r, alike, o)
+	}
+	return w.err
 }
 
 // field writes a labelled text, wrapped under its own column.
