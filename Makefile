@@ -132,9 +132,8 @@ race: ## run the tests of everything that starts goroutines under the race detec
 lint: ## run the linters and type checkers
 	@internal/dev/ci/lint.sh
 
-RELEASES ?=
-api: ## compare the exported Go names with those of each release, and list new ones; RELEASES=COMMIT compares with only that one
-	@internal/dev/ci/api.sh $(RELEASES)
+api: ## compare the Go names that users can reach with those of each release, and list new ones
+	go test -count=1 -vet=off ./internal/dev/api
 
 docs: ## rewrite docs/rules.md, docs/cli.md, docs/adapters/mappings.md and docs/situation-list.md
 	go test ./cmd/tracecheck -run TestDocs -update

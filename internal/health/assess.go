@@ -58,6 +58,7 @@ func Assess(groups ...Group) *Health {
 		a.Word = a.decide(isLed)
 		a.count()
 		a.judgePartitions()
+		a.describeService()
 		h.Groups = append(h.Groups, a)
 	}
 	return h

@@ -43,6 +43,11 @@ type Group struct {
 	// Census is how the partitions stand that Kafka's quorum manages; nil if the evidence does not show them.
 	Census *census.Census
 
+	// [Assess] derives these from Census, for programs that were written before it. Service has clauses about the brokers and partitions.
+	Service  []string
+	Impaired bool   // clients suffer: a partition is offline, or below min.insync.replicas
+	Remedy   string // the steps that bring offline partitions back; empty if there are none
+
 	// Gaps are clauses about what the evidence cannot show. They explain a health that is [Unknown].
 	Gaps []string
 

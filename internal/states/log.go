@@ -37,6 +37,11 @@ func (d *Database) reach() uint64 {
 	return d.Log.Last
 }
 
+// Unapplied reports whether the log beside d may have changes of keys that d lacks. Only the programs of users call it.
+func (d *Database) Unapplied() bool {
+	return d.Log == nil || slices.ContainsFunc(d.Log.after(d.Applied), func(w Write) bool { return w.Part == Keys || w.Part == "" })
+}
+
 // blur is over how many entries the pages of d may be spread, if it was copied while it was written. That is 0 if d and
 // its log are of one moment. Otherwise the distance between them shows how fast entries came, and a large file takes longer.
 func (d *Database) blur() uint64 {

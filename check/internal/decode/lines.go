@@ -7,12 +7,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/standing"
 	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/asked"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/internal/skipped"
+	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
@@ -175,18 +177,18 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	return out
 }
 
-// disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
+// Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
 // they overlap and a start or a stop may be there twice, the lines were sorted, or those of another system are among them.
-func (l *Decoder) disordered() bool {
+func (l *Decoder) Disordered() bool {
 	beginsAgain := l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed)
 	mayOverlap := l.duplicates != nil && l.duplicates.isUnsure()
-	isRearranged := l.order.isSorted() || l.misleads()
+	isRearranged := l.order.isSorted() || l.Misleads()
 	return beginsAgain || mayOverlap || isRearranged || l.shared != 0
 }
 
-// misleads reports whether the disorder is of a kind in which a rule may seem broken. That is so if the lines of a second
+// Misleads reports whether the disorder is of a kind in which a rule may seem broken. That is so if the lines of a second
 // are shuffled, and if pieces are joined in another order while one group follows another of the same name.
-func (l *Decoder) misleads() bool {
+func (l *Decoder) Misleads() bool {
 	return l.times != nil && (l.times.ties.fell != 0 || l.times.again && l.times.renewed)
 }
 
@@ -194,9 +196,9 @@ func (l *Decoder) misleads() bool {
 func (l *Decoder) Assumed() assume.List {
 	const text = "the lines are in the order in which their server wrote them"
 	switch {
-	case l.misleads():
+	case l.Misleads():
 		return assume.List{{Kind: assume.InOrder, Text: text, Unless: "the lines of a log are not in the order in which the server wrote them"}}
-	case l.disordered():
+	case l.Disordered():
 		return assume.List{{Kind: assume.NoRepeats, Text: text}}
 	}
 	return nil
@@ -236,6 +238,9 @@ func (l *Decoder) ClusterHealth() *health.Health {
 	}
 	return nil
 }
+
+// Standing is [Decoder.ClusterHealth] in its older form. Only the programs of users call it.
+func (l *Decoder) Standing() *states.Standing { return standing.Of(l.ClusterHealth()) }
 
 // listen looks for the messages of the known systems in a line without a step. It may be an alarm, or matter to the story.
 func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {

@@ -47,7 +47,7 @@ func TestDisordered(t *testing.T) {
 		"a start is among the copies": {[]string{start, follows(1), follows(9), start, follows(1)}, true},
 	} {
 		d, _ := decoded(c.lines...)
-		assert.Equal(t, c.want, d.disordered(), name)
+		assert.Equal(t, c.want, d.Disordered(), name)
 	}
 }
 
@@ -85,6 +85,6 @@ func TestTermFallsWithinSecond(t *testing.T) {
 		for i, line := range c.lines {
 			d.Decode(&ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(i+1))}, new(spec.Action))
 		}
-		assert.Equal(t, c.want, d.misleads(), name)
+		assert.Equal(t, c.want, d.Misleads(), name)
 	}
 }

@@ -156,7 +156,7 @@ func (k *Keyed) Idle() {
 }
 
 // Finish completes the report.
-func (k *Keyed) Finish() error {
+func (k Keyed) Finish() error {
 	k.Begin()
 	if err := k.reportUnsent(0); err != nil {
 		return err

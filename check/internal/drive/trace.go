@@ -53,10 +53,10 @@ func (t *Trace) Place(ref spec.Ref) (at report.Position) {
 }
 
 // Err returns the read error that ended the input early, or nil.
-func (t *Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.Err(), t.err)) }
+func (t Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.Err(), t.err)) }
 
 // Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
-func (t *Trace) Flaws() []spec.Breach { return append(t.Input.Flaws(), t.notCompared()...) }
+func (t Trace) Flaws() []spec.Breach { return append(t.Input.Flaws(), t.notCompared()...) }
 
 // sorted returns what the roster says about the logs of the trace.
 func (t *Trace) sorted() roster.Cluster {

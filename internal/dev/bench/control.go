@@ -11,7 +11,7 @@ import (
 )
 
 // releaseList has the commits of all releases, the oldest first.
-const releaseList = "internal/dev/ci/api.sh"
+const releaseList = "internal/dev/api/releases.txt"
 
 // control is the last release, built on this machine. No figure from another machine can tell a slower machine from slower code.
 type control struct {
@@ -21,11 +21,7 @@ type control struct {
 
 // lastRelease returns the last commit in the text of [releaseList].
 func lastRelease(text string) string {
-	list := regexp.MustCompile(`(?m)^releases=\((.+?)\)`).FindStringSubmatch(text)
-	if list == nil {
-		panic(releaseList + " has no list of releases")
-	}
-	commits := strings.Fields(list[1])
+	commits := strings.Fields(text)
 	return commits[len(commits)-1]
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func TestControlIsTheLastRelease(t *testing.T) {
-	require.Equal(t, "c3", lastRelease("#!/bin/bash\nreleases=(a1 b2 c3) # the first (a1) promised less\n[ $# = 0 ] || releases=(\"$@\")\n"))
+	require.Equal(t, "c3", lastRelease("# The releases.\na1\nb2\nc3\n"))
 	text, err := os.ReadFile("../../../" + releaseList)
 	require.NoError(t, err)
 	require.Regexp(t, `^[0-9a-f]{7,}$`, lastRelease(string(text)))

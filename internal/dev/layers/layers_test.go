@@ -287,7 +287,8 @@ func TestWrongImportsAreSeen(t *testing.T) {
 
 // steps says which of each other the packages for the steps of a log's path may import. None imports check.
 var steps = map[string][]string{
-	"decode":   {},
+	"standing": {},
+	"decode":   {"standing"},
 	"logname":  {},
 	"pipe":     {"decode"},
 	"userspec": {"decode"},
@@ -297,7 +298,7 @@ var steps = map[string][]string{
 	"alias":    {},
 	"events":   {},
 	"leaders":  {"events"},
-	"verdict":  {"decode"},
+	"verdict":  {"standing", "decode"},
 	"drive":    {"verdict", "leaders", "events", "alias", "find", "merge", "roster", "userspec", "decode"},
 	"live":     {"logname", "drive", "events", "merge", "find", "roster", "pipe", "decode"},
 }

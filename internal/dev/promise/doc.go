@@ -10,5 +10,5 @@
 //
 // The files kept.* and resumed.* are made with the release's program; see TestKeptFiles and TestResumedWatchers.
 //
-// internal/dev/ci/api.sh does the same for the exported Go names, and the tests of cmd/tracecheck for saved states.
+// internal/dev/api does the same for the Go names, and the tests of cmd/tracecheck for saved states.
 package promise

@@ -82,7 +82,7 @@ func (s *survey) corrections(file string) (changes []string) {
 // filesOf returns a directory with those of some folders that a release has.
 func filesOf(t *testing.T, release string, folders ...string) (tree string) {
 	if exec.Command("git", "cat-file", "-e", release+"^{commit}").Run() != nil {
-		t.Skip("it needs the history of the repository") // make api fails then, so CI cannot miss it
+		t.Skip("it needs the history of the repository") // make lint fails then, so CI cannot miss it
 	}
 	isMissing := func(folder string) bool {
 		return exec.Command("git", "cat-file", "-e", release+":"+folder).Run() != nil

@@ -46,4 +46,23 @@ type Row struct {
 	Line   int    // in the mapping file
 	Remark string // what is not checked of its holes, as a whole clause; usually empty
 	Fitted bool   // by some line
+
+	Shows Topics `state:"-"` // it follows from the mapping
+}
+
+// Topics is a set of things that a row shows, such as votes or commits. Package rows has its bits.
+type Topics uint16
+
+// Has reports whether the set has any of some topics.
+func (t Topics) Has(some Topics) bool { return t&some != 0 }
+
+// Shown returns the topics of all rows, and those of the rows that some line has fitted. Only the programs of users call it.
+func (r *Rows) Shown() (stated, fitted Topics) {
+	for _, row := range r.List {
+		stated |= row.Shows
+		if row.Fitted {
+			fitted |= row.Shows
+		}
+	}
+	return stated, fitted
 }

@@ -38,6 +38,7 @@ type Reader struct {
 
 	line     line      `state:"-"`
 	found    []capture `state:"-"`
+	hasRead  bool      `state:"-"` // any line, in this process
 	isUnread bool      `state:"-"` // the last line is the program's, and matches no row
 }
 
@@ -58,6 +59,12 @@ var (
 
 // Read fills in the actions of a line. It returns false if the line is whole, and matches no row. [Reader.Missed] may follow then.
 func (r *Reader) Read(t Trace, rec *ingest.Record, a *spec.Action) (out adapters.Outcome, isRead bool) {
+	if !r.hasRead { // a saved state lacks the topics
+		r.hasRead = true
+		for i, row := range t.rows {
+			t.Groups.Rows.List[i].Shows = t.allTopicsOf(row)
+		}
+	}
 	text := jsonline.View(rec.Data)
 	if n := r.runner.progressBefore(text, func(name string) bool { return r.writers[name] }); n > 0 {
 		text = text[n:]

@@ -22,6 +22,12 @@ const (
 	ofCopies    topics = 1 << 6 // what a follower stores
 	ofAcks      topics = 1 << 7 // the acknowledgements that a leader gets
 	ofSnapshots topics = 1 << 10
+
+	// Only [conventions.Row] has these.
+	ofLeaders  topics = 1 << 2 // who leads a term, on any line
+	ofOffers   topics = 1 << 4 // the log with which a candidate stands
+	ofCommits  topics = 1 << 8
+	ofCommands topics = 1 << 9 // those that are applied
 )
 
 func (t topics) has(some topics) bool { return t&some != 0 }
@@ -51,6 +57,28 @@ func (t *Table) topicsOf(r *row) topics {
 	return shows
 }
 
+// allTopicsOf is [Table.topicsOf] with those on which no rule counts.
+func (t *Table) allTopicsOf(r *row) conventions.Topics {
+	if r.act == nil {
+		return 0
+	}
+	filled, shows := t.holesOf(r), t.topicsOf(r)
+	sendsEntries := r.request == spec.AppendEntriesRequest && r.place == requestSent
+	namesLeader := r.role == spec.Leader || filled.hasAny(setOf(role, leaderID)) || sendsEntries
+	stands := r.kind == spec.Timeout || r.kind == spec.BecomeLeader || r.request == spec.RequestVoteRequest
+	for topic, holds := range map[topics]bool{
+		ofLeaders:  namesLeader && filled.hasAny(ofTerms),
+		ofOffers:   stands && filled.hasAny(setOf(ownLastIndex, logLength, wholeLog, candidateLastIndex)),
+		ofCommits:  r.kind == spec.AdvanceCommitIndex || r.kind == spec.Apply || filled.hasAny(setOf(commitIndex, leaderCommit)),
+		ofCommands: r.kind == spec.Apply && filled.hasAny(setOf(command, entryTerm)),
+	} {
+		if holds {
+			shows |= topic
+		}
+	}
+	return conventions.Topics(shows)
+}
+
 // remarkOn says which holes of a row no rule looks at, or returns "".
 func (t *Table) remarkOn(r *row) string {
 	filled, unread := t.holesOf(r), r.own&^(ofWriter|ofState|r.reads)
@@ -70,7 +98,7 @@ func (t *Table) remarkOn(r *row) string {
 func (t *Table) unfitted() *conventions.Rows {
 	all := &conventions.Rows{Earlier: make(map[uint32]uint32), IsDraft: t.isDraft, CountsFromZero: t.countsFromZero}
 	for _, r := range t.rows {
-		all.List = append(all.List, conventions.Row{Step: r.name, Line: r.line, Remark: t.remarkOn(r)})
+		all.List = append(all.List, conventions.Row{Step: r.name, Line: r.line, Shows: t.allTopicsOf(r), Remark: t.remarkOn(r)})
 	}
 	return all
 }
