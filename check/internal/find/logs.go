@@ -27,7 +27,7 @@ const mostDigested = 12 << 20
 func (o *Options) group(files []file) (traces []*Trace, apart string, err error) {
 	logs, fileOf := o.logsOf(files)
 	for _, l := range logs {
-		l.Stated = o.stated(l)
+		l.Stated, l.Voters = o.stated(l), o.Voters
 	}
 	r := roster.Group(logs)
 	if why := roster.Unreadable(r); why != "" && len(o.Servers) > 0 && o.ClusterOf == nil {

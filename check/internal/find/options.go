@@ -13,6 +13,7 @@ import (
 type Options struct {
 	Adapter  *decode.Choice
 	Servers  map[string]string
+	Voters   []string
 	Fields   ingest.Fields
 	Separate bool
 	OnlyLogs bool

@@ -134,6 +134,7 @@ func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
 	logOf := map[*roster.Log]*liveLog{}
 	for _, g := range logs {
 		logOf[g.survey], g.survey.Given, g.survey.Stated = g, c.givenName(g), c.statedCluster(g)
+		g.survey.Voters = c.Voters
 		surveys = append(surveys, g.survey)
 	}
 	r := roster.Group(surveys)

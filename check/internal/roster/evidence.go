@@ -23,7 +23,7 @@ func (in *input) assumeOf(c *Cluster) assume.List {
 	}
 	if len(c.Servers) > 1 && list.Of(assume.OneCluster) == nil {
 		known := assume.Assumption{Kind: assume.OneCluster, Source: assume.FromLines, Text: "these logs are from one cluster"}
-		if !slices.ContainsFunc(c.Servers, func(s *Server) bool { return !s.isStated() }) {
+		if !slices.ContainsFunc(c.Servers, func(s *Server) bool { return !s.isStated() && s.voterIn == "" }) {
 			known.Source = assume.FromUser
 		}
 		list = append(list, known)
@@ -124,6 +124,7 @@ func (in *input) oneCluster(main, set, all []*Server) assume.Assumption {
 func linkedByRaft(servers []*Server, twins bool) partition {
 	p, d := newPartition(len(servers)), newDirectory(servers)
 	p.joinStated(servers)
+	p.joinVoters(servers)
 	owners, reused := map[string][]int{}, reusedAddresses(servers)
 	for i, s := range servers {
 		names := s.sum.raftNames()

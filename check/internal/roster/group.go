@@ -97,6 +97,7 @@ func sortOut(logs []*Log) (r Roster) {
 
 	for _, stated := range lists.GroupBy(servers, func(s *Server) string { return s.stated }) {
 		assumeNames(stated)
+		markVoters(stated)
 	}
 	r.Clusters, r.Apart = clustersOf(servers)
 	return r

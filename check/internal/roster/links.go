@@ -67,6 +67,7 @@ func linked(servers []*Server, shared bool) [][]*Server {
 			}
 		}
 	}
+	p.joinVoters(servers)
 	linkByHashes(d, p)
 	linkByPeers(d, p)
 	linkByGroups(servers, p)
@@ -148,12 +149,17 @@ func (d *directory) joinNamesakes(p partition, log int, owners []int) {
 
 // joinStated joins the servers that the user has given to one cluster.
 func (p partition) joinStated(servers []*Server) {
+	p.joinAlike(servers, func(s *Server) string { return s.stated })
+}
+
+// joinAlike joins the servers that have the same key, unless it is empty.
+func (p partition) joinAlike(servers []*Server, key func(*Server) string) {
 	first := map[string]int{}
 	for i, s := range servers {
-		if other, ok := first[s.stated]; ok {
+		if other, ok := first[key(s)]; ok {
 			p.join(i, other)
-		} else if s.isStated() {
-			first[s.stated] = i
+		} else if key(s) != "" {
+			first[key(s)] = i
 		}
 	}
 }

@@ -20,10 +20,11 @@ type Log struct {
 	Err     error // why it cannot be read
 
 	// The caller may set these before [Group].
-	Given  string // the name that the user has given to its server
-	Stated string // the name of the cluster that the user has given it to, or [AllOne]
-	Alone  bool   // the part is the only log in its file
-	Quiet  bool   // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
+	Given  string   // the name that the user has given to its server
+	Stated string   // the name of the cluster that the user has given it to, or [AllOne]
+	Voters []string // that the user has named for its cluster
+	Alone  bool     // the part is the only log in its file
+	Quiet  bool     // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
 
 	// Room is the bytes that all logs may still keep of a survey to their end, so that the check need not read them again. It may be nil.
 	Room *atomic.Int64 `state:"-"`

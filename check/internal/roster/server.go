@@ -30,6 +30,7 @@ type Server struct {
 
 	given        string // the name from the user, or empty
 	stated       string // see [Log.Stated]
+	voterIn      string // the folder of its cluster, if the user has named it as a voter; see [markVoters]
 	contradicted string // why the lines speak against that; mostly empty
 
 	input *input // that it was sorted in; nil for the server of a saved state

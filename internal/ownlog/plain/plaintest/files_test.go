@@ -77,7 +77,7 @@ func vary(run []object, random *rand.Rand) []object {
 }
 
 // inBothLayouts checks a run whose servers share a clock.
-func inBothLayouts(t *testing.T, run []object) (one, several *replay.Summary) {
+func inBothLayouts(t *testing.T, run []object, voters ...string) (one, several *replay.Summary) {
 	files := make(map[string]string)
 	for i, line := range run {
 		at := time.Date(2026, 3, 1, 10, 0, 0, i*int(time.Millisecond), time.UTC)
@@ -85,8 +85,8 @@ func inBothLayouts(t *testing.T, run []object) (one, several *replay.Summary) {
 		files["trace.log"] += text
 		files[fmt.Sprintf("apart/%v.log", line["server"])] += text
 	}
-	directory := writeFiles(t, files)
-	return checkRun(t, filepath.Join(directory, "trace.log"), check.Options{}).Summary, checkRun(t, filepath.Join(directory, "apart"), check.Options{}).Summary
+	directory, o := writeFiles(t, files), check.Options{Voters: voters}
+	return checkRun(t, filepath.Join(directory, "trace.log"), o).Summary, checkRun(t, filepath.Join(directory, "apart"), o).Summary
 }
 
 func writeFiles(t *testing.T, files map[string]string) (directory string) {
@@ -119,17 +119,24 @@ func TestMajorityInSeveralFiles(t *testing.T) {
 	assert.Contains(t, several.Doubt.Why, "voted for another candidate")
 }
 
-// TestLeadersThatNameNobody has files of which each shows a leader of term 1. That they are one cluster is a guess, which accuses nobody.
+// TestLeadersThatNameNobody has files of which each shows a leader of term 1. That they are one cluster is a guess, unless the user names
+// them as its voters.
 func TestLeadersThatNameNobody(t *testing.T) {
 	for _, c := range []struct {
-		files string // with %s for the server
-		hours []int  // at which each server writes
-		want  replay.Verdict
+		files  string // with %s for the server
+		hours  []int  // at which each server writes
+		voters string
+		want   replay.Verdict
 	}{
-		{"%s.log", []int{10, 10, 10}, replay.Inconclusive},
-		{"%s/raft.log", []int{10, 10, 10}, replay.Inconclusive},
-		{"%s.log", []int{10, 11}, replay.Inconclusive},
-		{"%s.log", []int{10, 10, 10, 10, 10, 10}, replay.Inconclusive},
+		{"%s.log", []int{10, 10, 10}, "n1 n2 n3", replay.Violation},
+		{"%s/raft.log", []int{10, 10, 10}, "n1 n2 n3", replay.Violation},
+		{"%s.log", []int{10, 10, 10, 10, 10, 10}, "n1 n2 n3 n4 n5 n6", replay.Violation},
+		{"%s.log", []int{10, 10}, "n1 n3 n4", replay.Inconclusive},
+		{"%s.log", []int{10, 11}, "n1 n2 n3", replay.Violation},
+		{"%s.log", []int{10, 10, 10}, "", replay.Inconclusive},
+		{"%s/raft.log", []int{10, 10, 10}, "", replay.Inconclusive},
+		{"%s.log", []int{10, 11}, "", replay.Inconclusive},
+		{"%s.log", []int{10, 10, 10, 10, 10, 10}, "", replay.Inconclusive},
 	} {
 		files := make(map[string]string)
 		for i, hour := range c.hours {
@@ -139,21 +146,49 @@ func TestLeadersThatNameNobody(t *testing.T) {
 				files[fmt.Sprintf(c.files, server)] += asJSON(t, object{"time": at, "node": server, "msg": event, "term": 1})
 			}
 		}
-		assert.Equal(t, c.want, checkRun(t, writeFiles(t, files), check.Options{}).Summary.Verdict, "%+v", c)
+		assert.Equal(t, c.want, checkRun(t, writeFiles(t, files), check.Options{Voters: strings.Fields(c.voters)}).Summary.Verdict, "%+v", c)
+	}
+}
+
+// TestVotersOfSeveralRuns: the voters join the files of a run, however unlike their names are, and never two runs.
+func TestVotersOfSeveralRuns(t *testing.T) {
+	for layout, violations := range map[string]uint64{ // each file has the term that its server wins
+		"oak=1 elm=1":                     1,
+		"a/oak=1 b/elm=1":                 1,
+		"a/oak=1 a/elm=2 b/oak=2 b/elm=1": 0,
+		"a/oak=1 a/elm=2 b/oak=3 b/fir=2": 0,
+		"a/oak=1 a/elm=2 b/oak=1 b/elm=1": 1,
+	} {
+		files := make(map[string]string)
+		for i, file := range strings.Fields(layout) {
+			path, term, _ := strings.Cut(file, "=")
+			files[path+".log"] = fmt.Sprintf(`{"node":%q,"event":"BecomeLeader","term":%s,"pid":%d}`+"\n", filepath.Base(path), term, i)
+		}
+		reports, err := check.Files([]string{writeFiles(t, files)}, check.Options{Voters: []string{"oak", "elm", "fir"}})
+		require.NoError(t, err)
+		var found uint64
+		for _, r := range reports {
+			found += r.Summary.Violations
+		}
+		assert.Equal(t, violations, found, layout)
 	}
 }
 
 // TestServerThatLogsLittle: by itself, the file of n2 would be unrecognised, or be taken for the native format.
 func TestServerThatLogsLittle(t *testing.T) {
 	for _, key := range []string{"action", "event"} {
-		one, several := inBothLayouts(t, []object{
+		run := []object{
 			{key: "BecomeLeader", "server": "n1", "currentTerm": 1},
 			{key: "Apply", "server": "n1", "index": 1, "command": "x"},
 			{key: "Apply", "server": "n2", "index": 1, "command": "y"},
-		})
+		}
+		one, several := inBothLayouts(t, run)
 		assert.Equal(t, replay.Violation, one.Verdict, key)
 		assert.Equal(t, replay.Inconclusive, several.Verdict, "%s: no line links the two files", key)
 		require.Len(t, several.Findings, 1, key)
 		assert.Equal(t, "I05", several.Findings[0].Rule.ID, key)
+
+		_, several = inBothLayouts(t, run, "n1", "n2", "n3")
+		assert.Equal(t, replay.Violation, several.Verdict, key)
 	}
 }
