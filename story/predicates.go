@@ -30,6 +30,8 @@ func gist(kind IncidentKind, detail find.Detail) string {
 			if d.Cluster != "" {
 				return "came back in another cluster"
 			}
+		case find.LostState:
+			return "restarted with less than it had"
 		case find.ShorterLog:
 			return "came back with an old copy of its log, or without the end of it"
 		case find.Replacement:
@@ -111,14 +113,10 @@ func ofData(i *find.Incident) string {
 	case find.Replacement:
 		return gist(Wiped, d) + ", whose logs end" + phrase.ClockAt("at", d.OldEnd, i.From) +
 			". None of the new servers knows an old one, so all that the old cluster held is gone"
-	case find.LowerTerm:
-		does := "is in"
-		if d.Campaigns {
-			does = "campaigns for"
-		}
-		return fmt.Sprintf("%s: it had reached %s %d, and now %s %s %d", gists[OldCopy], i.Word, d.Had, does, i.Word, d.Has)
-	case find.ShorterLog:
-		return gist(OldCopy, d) + ": " + shorterLog(d)
+	case find.LowerTerm, find.ShorterLog:
+		return gist(OldCopy, d) + ": " + whatItLacks(d, i.Word)
+	case find.LostState:
+		return gist(OldCopy, d) + ": " + whatItLacks(d.Sign, i.Word)
 	case find.Forcing:
 		return forcing(d)
 	case find.Restore:
@@ -147,6 +145,21 @@ func ofData(i *find.Incident) string {
 			phrase.Subject(d.AddedBy), phrase.ClockAt("at", d.Added, i.From))
 	}
 	return ""
+}
+
+// whatItLacks says how a start shows that a server has less than it had.
+func whatItLacks(sign find.Detail, term string) string {
+	switch d := sign.(type) {
+	case find.LowerTerm:
+		does := "is in"
+		if d.Campaigns {
+			does = "campaigns for"
+		}
+		return fmt.Sprintf("it had reached %s %d, and now %s %s %d", term, d.Had, does, term, d.Has)
+	case find.ShorterLog:
+		return shorterLog(d)
+	}
+	return "it had taken part, and now starts empty"
 }
 
 func shorterLog(d find.ShorterLog) string {

@@ -48,6 +48,8 @@ var taskWords = [find.Tasks]string{
 	find.CompareIDs:     "compare the ids of all servers: a copied data directory or machine image has the id of its original",
 	find.CopyAllNow: "copy the data directories of all servers now, since further writes may replace entries{survivors}. " +
 		"If nobody restored a backup, the disk has lost what was written to it",
+	find.CheckWhatIsStored: "check that the program stores its term, its vote and its log before it sends a message, and loads them when it starts. " +
+		"If it does, find out whether {server} was started with the same files",
 	find.CopyBothClusters: "copy the data directories of all servers of both clusters, and keep their backups. " +
 		"Then find out which data each server now holds{survivors}",
 	find.CopyOldMembers: "copy the data directories of the old members before anybody starts or empties them{survivors}",

@@ -36,6 +36,11 @@ func (s System) IsEmbedded() bool {
 	return s.Program == "" && slices.ContainsFunc(systems.All, readsIt)
 }
 
+// IsUsersOwn reports whether no known system writes such logs. A bug of the program is then as likely as an accident.
+func IsUsersOwn(s System) bool {
+	return !slices.ContainsFunc(systems.All, func(c *systems.System) bool { return slices.Contains(c.Adapters, s.Adapter) })
+}
+
 // known returns the program. It has no parts if it is not known, or may be one of several.
 func (s System) known() *systems.System {
 	if all := s.candidates(); len(all) == 1 && !all[0].Library {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
@@ -144,6 +145,16 @@ func (q *analysis) oldCopy(s *server, before, l *incarnation) *Incident {
 	i.Detail, i.Next.Task = found.what, CopyAllNow
 	i.Evidence = found.clues
 	return i
+}
+
+// leaveCauseOpen reduces an accident to what was observed, unless the program is known to store its state correctly.
+func (q *analysis) leaveCauseOpen(i *Incident) {
+	switch i.Detail.(type) {
+	case EmptyStart, LowerTerm, ShorterLog:
+		if advice.IsUsersOwn(q.system) {
+			i.Detail, i.Next = LostState{i.Detail}, Step{Task: CheckWhatIsStored}
+		}
+	}
 }
 
 // regression is a sign that a server has less than it had.

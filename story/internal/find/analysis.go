@@ -168,6 +168,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 	}
 	for _, i := range q.incidents {
 		q.dropFinishedRepair(i)
+		q.leaveCauseOpen(i)
 		i.limit(basisFor(w, q.named[i.Server].log, q.basis))
 	}
 	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(timeOf(a.From), timeOf(b.From)) })

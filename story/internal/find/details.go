@@ -21,6 +21,9 @@ type (
 	// Replacement is an empty cluster in the place of the old one.
 	Replacement struct{ OldEnd record.Place }
 
+	// LostState is a start of the user's own program with less than it had. It may never have stored that, so no disk is blamed.
+	LostState struct{ Sign Detail } // an EmptyStart, a LowerTerm or a ShorterLog
+
 	// LowerTerm is a start in a term that the server had left.
 	LowerTerm struct {
 		Had, Has  uint64

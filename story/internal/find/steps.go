@@ -44,6 +44,7 @@ const (
 	FindOldData
 	CompareIDs
 	CopyAllNow
+	CheckWhatIsStored
 	CopyBothClusters
 	CopyOldMembers
 	WhichCluster
