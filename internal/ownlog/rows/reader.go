@@ -31,6 +31,8 @@ type Reader struct {
 	runner   runner
 	progress progress
 
+	elections map[uint32]*elections // by the index of a group that no heading or row has begun
+
 	firstTerm      uint64 // of the first campaign in the log; 0 until there is one
 	awaitsElection bool   // a later run has begun, and its first election has not
 
@@ -119,6 +121,7 @@ func (r *Reader) readStep(t Trace, row *row, text string, a *spec.Action) (out a
 	r.followOrigins(t)
 	r.countStep(t, g, row, &v, text)
 	step := translation{values: &v, row: row, table: t.Table, group: g, self: g.Server([]byte(writer)), head: a}
+	r.watchForNextTest(t, &step)
 	if voter != "" && voter != writer {
 		step.witnessesVote()
 	} else {

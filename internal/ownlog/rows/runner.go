@@ -24,6 +24,7 @@ type runner struct {
 	isUndivided bool
 	threads     bool            // cargo test runs several tests at once, and does not capture what they print
 	continued   map[string]bool // the parallel tests of Go that have not ended
+	hasEnded    bool            // the heading has come after its test, so what later tests print follows without one
 	wasOneTest  bool            // the last line says that the undivided lines are from one test
 
 	isPytest bool           // its session has begun
@@ -85,7 +86,7 @@ func (r *runner) see(l *line) bool {
 
 func (r *runner) turnTo(test string) {
 	r.isKnown, r.test, r.turned = true, test, true
-	r.isUndivided, r.threads, r.quotes = false, false, false
+	r.isUndivided, r.threads, r.quotes, r.hasEnded = false, false, false, false
 }
 
 // begin starts a test. An earlier one of the same name was another run.
@@ -105,6 +106,7 @@ func (r *runner) end(test string) { delete(r.continued, test) }
 func (r *runner) fail(test string) {
 	r.end(test)
 	r.begin(test)
+	r.hasEnded = true
 }
 
 func (r *runner) beginPytest(count string) {
