@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -22,9 +23,10 @@ func TestHunts(t *testing.T) {
 	bin := t.TempDir() + string(filepath.Separator)
 	build(t, "-o", bin, "./...")
 	build(t, "-C", "../..", "-o", bin, "./cmd/tracecheck", "./internal/dev/toyraft/cmd/toyraft")
+	buildWithFixedEtcd(t, bin+"etcd-3.7")
 	correct := map[string][]string{
-		"etcd":                   {"--", bin + "etcd"},
-		"etcd on the real clock": {"--clock", "real", "--", bin + "etcd", "-prevote=false"},
+		"etcd":                   {"--", bin + "etcd-3.7"},
+		"etcd on the real clock": {"--clock", "real", "--", bin + "etcd-3.7", "-prevote=false"},
 		"python":                 {"--", "python3", "python/raft.py"},
 		"toyraft":                {"--", bin + "toyraft"},
 	}
@@ -37,6 +39,9 @@ func TestHunts(t *testing.T) {
 		if r := hunt(t, bin, "--replay", "etcd/testdata/stale-read.json", "--", bin+"etcd"); !r.isStaleRead() {
 			t.Fatal(r.text)
 		}
+		if r := hunt(t, bin, "--replay", "etcd/testdata/stale-read.json", "--", bin+"etcd-3.7"); r.Verdict != "conforms" {
+			t.Fatal(r.text)
+		}
 	})
 	for i := range *runs {
 		t.Run(fmt.Sprint("hashicorp ", i), func(t *testing.T) {
@@ -47,13 +52,29 @@ func TestHunts(t *testing.T) {
 			t.Run(fmt.Sprint(name, " ", i), func(t *testing.T) {
 				t.Parallel()
 				r := hunt(t, bin, append([]string{"--for", duration.String(), "--nodes", fmt.Sprint(3 + i%2*2)}, args...)...)
-				if strings.HasPrefix(name, "etcd") && (r.isDeadlockOfEtcd() || r.isStaleRead()) {
-					t.Log("the hunt has met a known fault of the library:", r.text)
+				if strings.HasPrefix(name, "etcd") && r.isDeadlockOfEtcd() {
+					t.Log("the hunt has met the library's deadlock:", r.text)
 				} else if r.Verdict != "conforms" {
 					t.Fatal(r.text)
 				}
 			})
 		}
+	}
+}
+
+// buildWithFixedEtcd builds the example with the release of etcd-io/raft that has no stale read.
+func buildWithFixedEtcd(t *testing.T, program string) {
+	const script = `root=$PWD/../..
+		cp etcd/*.go go.mod go.sum "$COPY"
+		git -C "$COPY" apply "$PWD/etcd/testdata/raft-3.7.patch"
+		cd "$COPY"
+		go mod edit -module control -replace "github.com/tracecheck/tracecheck=$root"
+		go get go.etcd.io/raft/v3@v3.7.0
+		go build -o "$PROGRAM" .`
+	cmd := exec.Command("sh", "-ec", script)
+	cmd.Env = append(os.Environ(), "COPY="+t.TempDir(), "PROGRAM="+program)
+	if said, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, said)
 	}
 }
 
