@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/internal/dev/doctest"
@@ -19,8 +20,8 @@ import (
 
 // TestBook runs every command that the README and the pages of docs/ show.
 //
-// A line that begins with "$" is run, and the lines below it must be in its output, in
-// that order; "…" stands for any lines between. It runs in the root of the repository,
+// A line that begins with "$" is run, and the lines below it must begin its output, in
+// that order; "…" stands for any lines, but not for the first. It runs in the root of the repository,
 // or in the folder that a comment in front of the block names: <!-- in samples/x -->.
 // A block after <!-- as NAME --> is a file for the commands of the next block. [statusOf] gives the exit status.
 //
@@ -152,11 +153,14 @@ func statusOf(t *testing.T, command string, quoted []string) int {
 	return 0
 }
 
-// contains demands that the output has the wanted lines, in their order. Between two of
+// contains demands that the output has the wanted lines, in their order and from its first line on. Between two of
 // them there may be others only where "…" stands.
 func contains(t *testing.T, command, output string, want []string) {
 	t.Helper()
 	lines := strings.Split(output, "\n")
+	if len(want) > 0 {
+		assert.Equal(t, strings.TrimRight(lines[0], " "), want[0], "%s\nmust be shown with its first line", command)
+	}
 	at, skip := 0, true
 	for _, w := range want {
 		if strings.TrimSpace(w) == "…" {
