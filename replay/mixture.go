@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 
+	"github.com/tracecheck/tracecheck/internal/ownlog/startover"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
@@ -33,7 +34,8 @@ type signs struct {
 	found       *spec.Breach      // the finding, once it is certain; otherwise nil
 
 	beginnings beginnings
-	at         spec.Ref // where the last sign was
+	elections  startover.Elections // of plain JSON; rows have their own, since they know the headings of tests
+	at         spec.Ref            // where the last sign was
 }
 
 // How often each sign must be seen for a mixture to be certain.
@@ -73,6 +75,10 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 	}
 	if w.past.term != 0 {
 		l.repeatsPast(w, a)
+	}
+	sharesPlainLog := l.group.Plain && !l.group.Apart
+	if sharesPlainLog && a.After.Has&spec.HasTerm != 0 && l.signs.elections.Take(a.Kind, a.Server, w.at.term, false) {
+		l.signs.startedOver, l.signs.at = true, a.Ref
 	}
 	if a.Kind == spec.BecomeLeader {
 		l.led = max(l.led, w.at.term)

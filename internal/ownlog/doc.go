@@ -14,6 +14,7 @@
 //
 //	names        what people call the values and the steps of Raft
 //	conventions  how a program logs, as one value, which the reference machine reads too
+//	startover    where the next test begins, if no line says so
 //	envelope     the JSON that a logger puts around a message
 //	fragment     what is left of a line that other output has run into
 //

@@ -36,18 +36,19 @@ var may = map[string][]string{
 	"conventions": {}, // internal/ownlog/conventions
 	"ruletopic":   {}, // internal/ruletopic
 	"invariants":  {"spec"},
-	"replay":      {"invariants", "judge", "assume", "spec"},
+	"replay":      {"startover", "invariants", "judge", "assume", "spec"},
 	"order":       {"spec"},
 	"ingest":      {"recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                                       // internal/ownlog/names
-	"fragment":    {"ingest"},                                               // internal/ownlog/fragment
-	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},      // internal/ownlog/plain, the adapter for plain JSON
-	"envelope":    {},                                                       // internal/ownlog/envelope
-	"rows":        {"envelope", "names", "adapters", "ingest", "spec"},      // internal/ownlog/rows
-	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"}, // internal/ownlog/draft
+	"names":       {"ingest", "spec"},                                               // internal/ownlog/names
+	"fragment":    {"ingest"},                                                       // internal/ownlog/fragment
+	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},              // internal/ownlog/plain, the adapter for plain JSON
+	"startover":   {"spec"},                                                         // internal/ownlog/startover
+	"envelope":    {},                                                               // internal/ownlog/envelope
+	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // internal/ownlog/rows
+	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // internal/ownlog/draft
 	"adapters/*":  {"envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen

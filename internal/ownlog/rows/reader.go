@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/startover"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -31,7 +32,7 @@ type Reader struct {
 	runner   runner
 	progress progress
 
-	elections map[uint32]*elections // by the index of a group that no heading or row has begun
+	elections map[uint32]*startover.Elections // by the index of a group that no heading or row has begun
 
 	firstTerm      uint64 // of the first campaign in the log; 0 until there is one
 	awaitsElection bool   // a later run has begun, and its first election has not
@@ -70,7 +71,9 @@ func (r *Reader) Read(t Trace, rec *ingest.Record, a *spec.Action) (out adapters
 	text := jsonline.View(rec.Data)
 	if n := r.runner.progressBefore(text, func(name string) bool { return r.writers[name] }); n > 0 {
 		text = text[n:]
-		r.runner.begin("")
+		if r.runner.isPytest { // otherwise the dots may be the program's own
+			r.runner.begin("")
+		}
 		r.runner.isUndivided = true
 	}
 	r.line.read(text, &t.paths)

@@ -181,12 +181,16 @@ func (r *runner) runOfParent() (run int, found bool) {
 
 // progressBefore returns the length of the results that pytest -s has printed before the first line of the next test, or 0.
 func (r *runner) progressBefore(text string, isServer func(string) bool) int {
-	if !r.isPytest || !r.isUndivided {
+	rest := strings.TrimLeft(text, ".F")
+	if rest == text {
 		return 0
 	}
-	rest := strings.TrimLeft(text, ".F")
 	word := rest[:lengthOfRun(rest, isWordByte)]
-	if beginsLine := word == "" || isDigit(word[0]) || isServer(word); beginsLine && rest != "" {
+	beginsLine := isServer(word) && !r.isKnown // with -q, no heading has named the runner
+	if r.isPytest && r.isUndivided {
+		beginsLine = word == "" || isDigit(word[0]) || isServer(word)
+	}
+	if beginsLine && rest != "" {
 		return len(text) - len(rest)
 	}
 	return 0

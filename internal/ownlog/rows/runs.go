@@ -8,6 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/startover"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -142,6 +143,21 @@ func (r *Reader) startsOver(row *row, v *values) bool {
 		return row.kind == spec.Timeout && term <= r.firstTerm
 	}
 	return row.kind == spec.BecomeLeader && term <= r.progress.leaderTerm
+}
+
+// watchForNextTest doubts that the lines of a group are one run, if it starts over where nothing would show the start of a test.
+func (r *Reader) watchForNextTest(t Trace, step *translation) {
+	isDivided := r.progress.isStated || r.runner.isKnown && !r.runner.hasEnded
+	if isDivided || r.IsMember || !step.has(currentTerm) && step.row.kind != spec.Restart {
+		return
+	}
+	index := step.group.Index
+	if r.elections[index] == nil {
+		r.elections = lists.With(r.elections, index, new(startover.Elections))
+	}
+	if r.elections[index].Take(step.row.kind, step.self, step.number[currentTerm], step.row.role == spec.Leader) {
+		t.Groups.Rows.Mixed = lists.With(t.Groups.Rows.Mixed, index, ranInTurn)
+	}
 }
 
 // takeForOneTest withdraws the doubt that the current run is several.

@@ -1,6 +1,7 @@
 package rowstest
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,6 +31,7 @@ func TestClusterStartsOver(t *testing.T) {
 		"go test after a failed test":    {short + "--- FAIL: TestA (0.00s), " + long + second, open},
 		"pytest -sq":                     {long + "., " + second + "., ", open},
 		"dots before the next line":      {long + "." + second + "., ", open},
+		"a dot hides who goes back":      {short + "." + second, open},
 		"an unknown runner":              {"ok 1 - elects, " + short + "ok 2 - again, " + second, open},
 		"the same run twice":             {short + short, open},
 		"with the starts":                {start + short + start + "n3 stands 1, n3 wins 1, ", open},
@@ -46,5 +48,17 @@ func TestClusterStartsOver(t *testing.T) {
 		"all forget within a known test": {"=== RUN   TestA, " + start + long + start + second, bad},
 	} {
 		assert.Equal(t, c.want, checked(t, elections, spell.Replace(c.log), check.Options{}).Summary.Verdict, name)
+	}
+}
+
+func TestPlainEventsStartOver(t *testing.T) {
+	const first = "n1 Timeout 1, n1 BecomeLeader 1, n2 Timeout 2, n2 BecomeLeader 2, "
+	for steps, want := range map[string]replay.Verdict{
+		first + "n2 Timeout 1, n2 BecomeLeader 1, ": replay.Inconclusive,
+		first + "n2 Timeout 1, ":                    replay.Violation,
+		first + "n3 Timeout 2, n3 BecomeLeader 2, ": replay.Violation,
+	} {
+		log := regexp.MustCompile(`(n.) (\w+) (.), `).ReplaceAllString(steps, `{"node":"$1","event":"$2","term":$3}`+"\n")
+		assert.Equal(t, want, check.Reader(strings.NewReader(log), "pipe", check.Options{}).Summary.Verdict, steps)
 	}
 }
