@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 // AdapterNames lists the names of all adapters.
@@ -28,7 +29,7 @@ func ReadMapping(path string) (*mapping.Mapping, error) {
 	m, err := mapping.Parse(path, text)
 	if err != nil {
 		if b, other := binding.Parse(path, text); other == nil && b.Spec != "" {
-			return nil, fmt.Errorf("%s maps a log to a TLA+ specification; use it with check --spec %s", path, filepath.Join(filepath.Dir(path), b.Spec))
+			return nil, fmt.Errorf("%s maps a log to a TLA+ specification; use it with check --spec %s", path, prose.ShellWord(filepath.Join(filepath.Dir(path), b.Spec)))
 		}
 	}
 	return m, err

@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -47,7 +48,7 @@ func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines 
 		for id := range g.Servers() {
 			o.Voters = append(o.Voters, g.NameOf(spec.ID(id+1)))
 		}
-		flags += " --voters " + strings.Join(slices.Sorted(slices.Values(o.Voters)), ",")
+		flags += " --voters " + prose.FlagList(slices.Sorted(slices.Values(o.Voters)))
 	}
 	o.WholeRun, o.Once, o.Live = true, false, false
 	committed := commits{}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -120,5 +121,5 @@ func (t *trial) votersFlag() string {
 		names = append(names, g.NameOf(spec.ID(id+1)))
 	}
 	slices.Sort(names)
-	return " --voters " + strings.Join(names, ",")
+	return " --voters " + prose.FlagList(names)
 }

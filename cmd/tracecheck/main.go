@@ -18,6 +18,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
+	"github.com/tracecheck/tracecheck/internal/lists"
+	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -103,7 +105,7 @@ To check your own Raft, write each server's state after every step, never on a t
 				return c.Help()
 			}
 			if _, err := os.Stat(args[0]); err == nil {
-				return exit{2, fmt.Errorf("unknown command %q; to check it, run: tracecheck check %s", args[0], strings.Join(args, " "))}
+				return exit{2, fmt.Errorf("unknown command %q; to check it, run: tracecheck check %s", args[0], strings.Join(lists.Map(args, prose.ShellWord), " "))}
 			}
 			if meansFollow(args[0]) {
 				command := strings.Join(append([]string{"tracecheck check --follow"}, args[1:]...), " ")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
+	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 // suggest returns ` (did you mean "x"?)` for the nearest of the known words, or
@@ -32,7 +33,7 @@ func misplaced(args []string) error {
 	}
 	switch _, err := os.Stat(args[0]); {
 	case strings.HasSuffix(args[0], ".tla"):
-		return fmt.Errorf("%s is a specification, not a log; run: tracecheck check --spec %[1]s LOG", args[0])
+		return fmt.Errorf("%s is a specification, not a log; run: tracecheck check --spec %s LOG", args[0], prose.ShellWord(args[0]))
 	case err != nil:
 		return source.Mistaken(args[0])
 	}

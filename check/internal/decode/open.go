@@ -6,6 +6,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -28,7 +29,7 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	case err != nil && kafka.KindOf(head) != kafka.Other:
 		err = AsUnknown(fmt.Errorf("%s:1: a history of Kafka's clients or a dump of partitions cannot be read as a stream; save it, and run tracecheck check FILE", src.Name()))
 	case err != nil && isModelTrace(head):
-		err = AsUnknown(fmt.Errorf("%s: this is the trace of a model checker; check it against its specification: tracecheck check --spec MODULE.tla %[1]s", src.Name()))
+		err = AsUnknown(fmt.Errorf("%s: this is the trace of a model checker; check it against its specification: tracecheck check --spec MODULE.tla %s", src.Name(), advice.Log(src.Name())))
 	case errors.As(err, new(UnknownLog)) && isDataFile(src.Name(), head):
 		err = AsUnknown(fmt.Errorf("%s: this is no log, and cannot be read as a database either; keep the layout of a data directory as it is", src.Name()))
 	case errors.As(err, new(UnknownLog)) && src.Cause() != "":

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -126,7 +127,7 @@ func oneAnswer(traces []*Trace, inputs map[string]Input) []*Trace {
 	}
 	folder := cmp.Or(logname.CommonFolder(others), ".")
 	err := fmt.Errorf("none of its %s is a log, a trace or a data directory that tracecheck reads; bring the log of each server. "+
-		"`tracecheck adapters` lists the systems, and `tracecheck check %s` says more about one file", prose.Plural(len(others), "file"), others[0])
+		"`tracecheck adapters` lists the systems, and `tracecheck check %s` says more about one file", prose.Plural(len(others), "file"), advice.Log(others[0]))
 	traces = slices.DeleteFunc(traces, func(t *Trace) bool { return slices.Contains(others, t.Path) })
 	return append(traces, &Trace{Path: folder, Err: decode.AsUnknown(err)})
 }

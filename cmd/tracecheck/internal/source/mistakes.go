@@ -33,7 +33,7 @@ func Mistaken(arg string) error {
 	}
 	for _, s := range systems.All {
 		if c := s.Collector; c != nil && port != "" && (port == c.Port || port == c.TLSPort) {
-			return fmt.Errorf("%s is not a file; to ask %s, run: tracecheck check '%s://%s%s'", name, s.Name, c.Scheme, hosts, options)
+			return fmt.Errorf("%s is not a file; to ask %s, run: tracecheck check %s", name, s.Name, prose.ShellWord(c.Scheme+"://"+hosts+options))
 		}
 	}
 	const others = "etcd://, consul://, nomad:// or nats:// before the host of a member"

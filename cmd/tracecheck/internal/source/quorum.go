@@ -15,6 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/observer"
+	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 const (
@@ -85,7 +86,7 @@ func (q quorum) begin(ctx context.Context, controllers *observer.Quorum, m *obse
 	if addresses, isBroker := controllers.BehindBrokers(); isBroker && err == nil && q.note != nil {
 		hosts := cmp.Or(strings.Join(addresses, ","), "CONTROLLER:PORT")
 		q.note(q.name + " is a broker, which describes the quorum and the partitions, but does not serve the metadata log. " +
-			"To check that log, and to see since when a partition is offline: tracecheck check " + quorumScheme + hosts)
+			"To check that log, and to see since when a partition is offline: tracecheck check " + prose.ShellWord(quorumScheme+hosts))
 	}
 	return hasLeader, err
 }
