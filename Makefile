@@ -1,15 +1,26 @@
-# `make` lists the targets.
+# `make` lists the first targets, and `make help-all` all of them.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
+.PHONY: help help-all build quick test test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
 
-help: ## list the targets
-	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
+# describe lists the targets that match a regular expression.
+describe = grep -E '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/:.*\#\# /\t/' | expand -t 17
+
+help: ## list the targets that one needs first
+	@$(call describe,build|quick|test|lint|golden|ci)
+	@printf '\n`make help-all` lists the others.\n'
+
+help-all: ## list all targets
+	@$(call describe,[a-z-]+)
 
 build: ## build bin/tracecheck
 	go build -o bin/tracecheck ./cmd/tracecheck
 
 demo: build ## check the three built-in examples
 	bin/tracecheck demo
+
+PKG ?= ./spec ./replay ./invariants
+quick: ## test the rules of Raft, or the packages in PKG='./story/...'
+	go test -short -tags short -vet=off $(PKG)
 
 # gotestsum ends with the tests that were skipped, their reasons and their number.
 bin/gotestsum: internal/dev/ci/tools/go.mod
@@ -22,23 +33,20 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 # that alone causes this has the constraint !short.
 #
 # Some tests wait for other processes, so one more package runs at a time than there are cores.
-test test-long test-releases: export GOGC = 400
+quick test test-long test-releases: export GOGC = 400
 test: bin/gotestsum ## run the tests, without the long searches
 	go list -export ./cmd/tracecheck >/dev/null
 	bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m ./...
-
-# With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.
-TURN ?= all
 
 # The packages that have a longer form of a test.
 searches = $(sort $(dir $(shell grep -rl --include='*_test.go' -e 'testing.Short()' -e '^//go:build !short' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
 
 test-long: bin/gotestsum ## run the searches with all their seeds and the largest traces
-	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $$(printf '%s\n' $(searches) | internal/dev/ci/turn.sh $(TURN) 5)
+	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $(searches)
 
-test-releases: ## compare this build with each release: all saved states, the samples and their health, drafts, and written files
-	go test -vet=off -timeout 30m ./internal/dev/promise
-	go test -vet=off -timeout 30m ./cmd/tracecheck -run 'TestReleased|TestFormat1'
+test-releases: bin/gotestsum ## compare this build with each release: all saved states, the samples and their health, drafts, and written files
+	bin/gotestsum -- -vet=off -timeout 30m ./internal/dev/promise
+	bin/gotestsum -- -vet=off -timeout 30m ./cmd/tracecheck -run 'TestReleased|TestFormat1'
 
 # Long recordings are too large for the repository. RECORDINGS names their folder, which has traces/ and seeds/. `make bench` uses them too.
 export TRACECHECK_RECORDINGS = $(abspath $(RECORDINGS))
@@ -122,12 +130,11 @@ test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compa
 	cd internal/dev/disktest && go test -count=1 .
 
 race: export GORACE = halt_on_error=1
-race: ## run the tests of everything that starts goroutines under the race detector
-	go test -race ./ingest ./ingest/metadatalog ./checkpoint
-	go test -race ./check/internal/drive -run TestWarningsOfLongLog
-	go test -race ./check/internal/kafka ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
-	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
-	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .
+race: ## run the tests of the code that follows logs and saves states under the race detector
+	go test -race -vet=off ./ingest ./ingest/metadatalog ./checkpoint
+	go test -race -vet=off -short -tags short ./check/internal/live -skip 'TestAnyWay|TestTwoClusters'
+	go test -race -vet=off ./check/internal/drive -run TestWarningsOfLongLog
+	go test -race -vet=off ./check/internal/kafka ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
 
 lint: ## run the linters and type checkers
 	@internal/dev/ci/lint.sh
@@ -156,7 +163,7 @@ faults: ## plant every known fault again and rewrite the tables of what is caugh
 FUZZTIME ?= 10s
 FUZZJOBS ?= 2
 fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
-	@internal/dev/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS) $(TURN)
+	@internal/dev/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS)
 
 fidelity: ## search every model of Raft.tla and KRaft.tla, also those of millions of states, and compare the machines with them on every occasion
 	go test ./spec -run TestModels -large -v -timeout 60m
@@ -209,5 +216,5 @@ bench: build ## measure speed and memory: the tables of docs/performance.md
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs
 	internal/dev/release/check.sh
 
-ci: ## what .ci/run runs
+ci: ## run the checks that every commit must pass
 	.ci/run

@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the API and the linters compare with earlier releases
+          fetch-depth: 0 # the promises and the linters compare with earlier releases
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
@@ -37,4 +37,4 @@ jobs:
       - name: Run one piece of the checks, as root, which the lab needs for its network namespaces
         run: |
           sudo git config --system --add safe.directory "$PWD"
-          sudo --preserve-env env "PATH=$PATH" .ci/run all ${{ matrix.piece }}
+          sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.piece }}

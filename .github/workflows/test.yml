@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the API and the linters compare with earlier releases
+          fetch-depth: 0 # the promises and the linters compare with earlier releases
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
@@ -20,4 +20,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - run: .ci/run
+      - name: Run the gate, as root, which its real cluster needs for a network namespace
+        run: |
+          sudo git config --system --add safe.directory "$PWD"
+          sudo --preserve-env env "PATH=$PATH" .ci/run

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# fuzz.sh TIME JOBS TURN runs fuzz targets for TIME on one core, JOBS at a time: a seventh of them in a numbered turn, and
-# every one in the turn "all". It prints one line for each target, or all its output if it fails.
+# fuzz.sh TIME JOBS runs each fuzz target for TIME on one core, JOBS at a time. It prints one line for each target, or all its output if it fails.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
-duration=$1 jobs=$2 turn=${3:-all}
+duration=$1 jobs=$2
 corpus=$(go env GOCACHE)/fuzz/$(go list -m)
 binaries=$(mktemp -d)
 trap 'rm -rf "$binaries"' EXIT
@@ -24,7 +23,7 @@ fuzz() {
 export -f fuzz
 export duration corpus binaries
 
-targets=$(grep -r '^func Fuzz' --include='*_test.go' . | sed -E 's|/[^/]*_test.go:func (Fuzz[A-Za-z0-9]*).*| \1|' | sort | internal/dev/ci/turn.sh "$turn" 7)
+targets=$(grep -r '^func Fuzz' --include='*_test.go' . | sed -E 's|/[^/]*_test.go:func (Fuzz[A-Za-z0-9]*).*| \1|' | sort)
 
 # Only our own packages get coverage counters. `go test -fuzz` would compile every dependency again, which takes
 # longer than the fuzzing.

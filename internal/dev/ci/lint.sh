@@ -47,7 +47,7 @@ done
 mapfile -t scripts < <(new '\.sh$')
 if [ ${#scripts[@]} -gt 0 ]; then
   echo "shellcheck"
-  command -v shellcheck >/dev/null || { apt-get update && apt-get install -y shellcheck; } >/dev/null
+  command -v shellcheck >/dev/null || { apt-get update && apt-get install -y -o DPkg::Lock::Timeout=120 shellcheck; } >/dev/null
   shellcheck "${scripts[@]}"
 fi
 

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// notChecks are the targets of the Makefile that build, measure or rewrite something, and judge nothing.
-var notChecks = strings.Fields("help build ci docs golden faults screenshots bench bench-ask hunt-yield")
+// notChecks are the targets of the Makefile that build, measure or rewrite something, or only repeat other checks.
+var notChecks = strings.Fields("help help-all quick build ci docs golden faults screenshots bench bench-ask hunt-yield")
 
 // runAsModule gives the nested module of each target that .ci/run vets and tests without make.
 var runAsModule = map[string]string{
@@ -23,6 +23,13 @@ var runAsModule = map[string]string{
 	"test-etcd":  "internal/dev/etcdtest",
 	"test-page":  "internal/dev/pagetest",
 }
+
+// skips makes the tools say that they have skipped tests, in the words of gotestsum and of go test.
+const skips = `case "$*" in
+  test) printf '    --- SKIP: TestA/b\nDONE 90 tests, 7 skipped in 2s\n' ;;
+  test-kafka* | test-clusters*) echo '--- SKIP: TestReal (0.00s)' ;;
+esac
+`
 
 // commandsOf runs a copy of .ci/run with tools that only record their arguments, and returns those commands in sorted order.
 // The tools fail if their arguments contain failing.
@@ -38,7 +45,7 @@ func commandsOf(t *testing.T, failing string, args ...string) (commands []string
 	write(".ci/run", textOf(t, "../../../.ci/run"))
 	write("commands", "")
 	for _, tool := range strings.Fields("make go") {
-		write("bin/"+tool, "#!/bin/sh\necho \""+tool+" $*\" >>commands\necho ok\ncase \"$*\" in *\"$FAILING\"*) [ -z \"$FAILING\" ] ;; esac\n")
+		write("bin/"+tool, "#!/bin/sh\necho \""+tool+" $*\" >>commands\necho ok\n"+skips+"case \"$*\" in *\"$FAILING\"*) [ -z \"$FAILING\" ] ;; esac\n")
 	}
 	write("bin/tracecheck", "#!/bin/sh\ncat\n")
 	for _, installed := range strings.Fields("promtool chromium shellcheck apt-get") {
@@ -55,6 +62,26 @@ func textOf(t *testing.T, path string) string {
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	return string(text)
+}
+
+// TestGate runs the script outside of any repository, so no commit can choose its checks.
+func TestGate(t *testing.T) {
+	commands, out, err := commandsOf(t, "")
+	require.NoError(t, err, out)
+	for _, target := range strings.Fields("test lint test-releases api proof race test-kafka test-clusters") {
+		assert.Regexp(t, "(?m)^make "+target+"( |$)", strings.Join(commands, ""))
+	}
+	assert.Contains(t, out, "1 in: a real Apache Kafka")
+	assert.Regexp(t, `== passed in \d+ s; skipped tests: 9; pieces not run: [1-9]\d* of \d+\n$`, out)
+}
+
+func TestContributingNamesEachPiece(t *testing.T) {
+	_, pieces, err := commandsOf(t, "", "pieces")
+	require.NoError(t, err)
+	page := textOf(t, "../../../CONTRIBUTING.md")
+	for piece := range strings.FieldsSeq(pieces) {
+		assert.True(t, strings.Contains(page, "`"+piece+"`"), "CONTRIBUTING.md does not say which change needs the piece %s", piece)
+	}
 }
 
 func TestAllRunsEveryCheck(t *testing.T) {
@@ -96,7 +123,7 @@ func TestPiecesMakeUpAll(t *testing.T) {
 	require.NoError(t, err)
 	var inPieces []string
 	for piece := range strings.FieldsSeq(pieces) {
-		commands, out, err := commandsOf(t, "", "all", piece)
+		commands, out, err := commandsOf(t, "", piece)
 		require.NoError(t, err, out)
 		require.Less(t, len(commands), len(all)/2, piece)
 		inPieces = append(inPieces, commands...)
@@ -104,14 +131,14 @@ func TestPiecesMakeUpAll(t *testing.T) {
 	slices.Sort(inPieces)
 	require.Equal(t, all, slices.Compact(inPieces))
 
-	commands, _, err := commandsOf(t, "", "all", "tests", "nonsense")
+	commands, _, err := commandsOf(t, "", "tests", "nonsense")
 	require.Error(t, err)
 	require.Empty(t, commands)
 }
 
 // TestFailureIsNotHidden: a check that fails ends the run in failure, also if it ran beside others or with little output.
 func TestFailureIsNotHidden(t *testing.T) {
-	for _, target := range []string{"lint", "test-bugs", "test-alerts", "fidelity"} {
+	for _, target := range []string{"lint", "-unattended", "test-bugs", "test-alerts", "fidelity"} {
 		commands, out, err := commandsOf(t, target, "all")
 		require.Error(t, err, target)
 		require.Contains(t, out, "== failed", target)

@@ -16,19 +16,21 @@ import (
 
 var (
 	systems   = flag.String("systems", "all", "the systems to run, such as etcd-3.4,nomad")
-	turn      = flag.Int("turn", -1, "in place of -systems: Debian's etcd beside the other system whose turn this is; fails only on a crash or a false violation")
 	scenarios = flag.String("scenarios", "mixed", "the scenarios to play, or all")
 	servers   = flag.Int("servers", 0, "the number of servers; by default 5 for every third seed, and else 3")
 	seed      = flag.Uint64("seed", 0, "the seed of the first run; by default a new one")
 	runs      = flag.Int("runs", 1, "how often to play each scenario with each system")
 	verbose   = flag.Bool("verbose", false, "turn on the system's setting for more lines about Raft")
-	limit     = flag.Duration("limit", 0, "cut each run short after so long; by default never, and with -turn after 150 s")
+	limit     = flag.Duration("limit", 0, "cut each run short after so long; by default never, and with -unattended after 150 s")
 	keep      = flag.String("keep", "", "keep the recordings below this folder")
+
+	// The gate has little time, and a slow machine or a failed download must not fail it.
+	unattended = flag.Bool("unattended", false, "fail only on a crash or a false violation, and skip a system that does not start")
 )
 
 // TestClusters plays scenarios with real clusters, and holds what tracecheck says of their logs to the truth.
 func TestClusters(t *testing.T) {
-	j := &judge{program: Tracecheck(t), onlyGrave: unattended(), scores: map[string]*score{}}
+	j := &judge{program: Tracecheck(t), onlyGrave: *unattended, scores: map[string]*score{}}
 	t.Cleanup(j.print)
 	if *again != "" {
 		j.judgeAgain(t)
@@ -40,18 +42,12 @@ func TestClusters(t *testing.T) {
 	}
 	for _, p := range plays {
 		t.Run(p.name(), func(t *testing.T) {
-			if unattended() {
-				t.Parallel()
-			}
 			p.run(t, j)
 		})
 	}
 }
 
-// unattended reports whether this is the run of CI. It has little time, and a slow machine or a failed download must not fail it.
-func unattended() bool { return *turn >= 0 }
-
-// unattendedLimit is more than the systems of inTurn need on an idle machine.
+// unattendedLimit is more than etcd needs on an idle machine.
 const unattendedLimit = 150 * time.Second
 
 // A play is one run.
@@ -68,11 +64,11 @@ func chosenPlays() []play {
 		for _, scenario := range Scenarios {
 			for seed := first; seed < first+uint64(*runs) && chosen(*scenarios, scenario.Name); seed++ {
 				size := 3
-				if seed%3 == 0 && scenario.Fits(system, 5) && !unattended() {
+				if seed%3 == 0 && scenario.Fits(system, 5) {
 					size = 5
 				}
 				o := Options{System: system, Servers: cmp.Or(*servers, size), Verbose: *verbose, Title: scenario.Title, Limit: *limit}
-				if unattended() {
+				if *unattended {
 					o.Limit = cmp.Or(o.Limit, unattendedLimit)
 				}
 				if scenario.Fits(system, o.Servers) {
@@ -87,13 +83,7 @@ func chosenPlays() []play {
 	return plays
 }
 
-// inTurn are the systems that are known to play the scenario "mixed" in about two minutes.
-var inTurn = []*System{Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, Dqlite}
-
 func chosenSystems() []*System {
-	if unattended() {
-		return []*System{Etcd34, inTurn[*turn%len(inTurn)]}
-	}
 	return slices.DeleteFunc(slices.Clone(Systems), func(s *System) bool { return !chosen(*systems, s.String()) })
 }
 
@@ -121,7 +111,7 @@ func (p play) run(t *testing.T, j *judge) {
 		t.Logf("trying again: %v", err)
 		c, err = p.start(t)
 	}
-	if errors.Is(err, ErrUnavailable) || err != nil && unattended() {
+	if errors.Is(err, ErrUnavailable) || err != nil && *unattended {
 		t.Skip(err)
 	}
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 )
 
 var (
-	turn  = flag.Int("turn", -1, "play only the cheap bug whose turn this is; a run that the lab cannot finish is skipped")
 	keep  = flag.String("keep", "", "keep the evidence of each run below this folder, an absolute path")
 	again = flag.String("again", "", "play nothing, and judge the evidence below this folder")
 )
@@ -28,15 +27,13 @@ type bug struct {
 	trigger func(*run)
 	// byAddress says that the running members hold different data, so that one address must be enough to find it.
 	byAddress bool
-	// cheap says that it is installed and played in about a minute.
-	cheap bool
 }
 
 var published = []bug{
-	{name: "etcd-11651", affected: lab.EtcdRelease("3.4.3"), fixed: lab.EtcdRelease("3.4.16"), trigger: etcd11651, byAddress: true, cheap: true},
+	{name: "etcd-11651", affected: lab.EtcdRelease("3.4.3"), fixed: lab.EtcdRelease("3.4.16"), trigger: etcd11651, byAddress: true},
 	{name: "etcd-14571", affected: lab.EtcdRelease("3.5.5"), fixed: lab.EtcdRelease("3.5.30"), trigger: etcd14571, byAddress: true},
-	{name: "pysyncobj-202", affected: pySyncObj("0.3.15"), fixed: pySyncObj("0.3.16"), trigger: pySyncObj202, cheap: true},
-	{name: "hashicorp-695", affected: hashicorpRaft("1.7.3"), trigger: hashicorp695, cheap: true},
+	{name: "pysyncobj-202", affected: pySyncObj("0.3.15"), fixed: pySyncObj("0.3.16"), trigger: pySyncObj202},
+	{name: "hashicorp-695", affected: hashicorpRaft("1.7.3"), trigger: hashicorp695},
 	{name: "nats-7760", affected: lab.NATSRelease("2.12.3"), fixed: lab.NATSRelease("2.12.4"), trigger: nats7760, byAddress: true},
 	{name: "kafka-15489", affected: kafkaRelease("3.4.1", 3), fixed: kafkaRelease("3.9.0", 3), trigger: kafka15489},
 	{name: "kafka-kip-966", affected: kafkaRelease("3.9.0", 1), fixed: kafkaRelease("4.1.0", 1), trigger: kafka966},
@@ -45,19 +42,14 @@ var published = []bug{
 	{name: "zookeeper-4925", affected: zooKeeperRelease("3.9.3"), fixed: zooKeeperRelease("3.9.4"), servers: 5, trigger: zooKeeper4925},
 	{name: "nats-7567", affected: lab.NATSRelease("2.12.1"), servers: 5, trigger: nats7567},
 	{name: "nats-7549", affected: lab.NATSRelease("2.12.1"), trigger: nats7549, byAddress: true},
-	{name: "consul-8377", affected: lab.Consul, trigger: consul8377, byAddress: true, cheap: true},
+	{name: "consul-8377", affected: lab.Consul, trigger: consul8377, byAddress: true},
 	{name: "kafka-missed-tombstone", affected: kafkaRelease("3.9.0", 1), trigger: kafkaMissedTombstone},
 }
 
 // TestBugs plays each bug with a release that has it, and with one that does not.
 func TestBugs(t *testing.T) {
 	program := tracecheck(t)
-	chosen := published
-	if *turn >= 0 {
-		chosen = slices.DeleteFunc(slices.Clone(published), func(b bug) bool { return !b.cheap })
-		chosen = chosen[*turn%len(chosen):][:1]
-	}
-	for _, b := range chosen {
+	for _, b := range published {
 		t.Run(b.name+"/affected", func(t *testing.T) {
 			for _, a := range judge(t, program, b.evidence(t, "affected", b.affected)) {
 				mustShow := slices.Contains(b.foundIn(t), a.kind) || a.kind == asked && b.byAddress

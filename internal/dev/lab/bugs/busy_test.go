@@ -25,7 +25,7 @@ var workloads = map[string]workload{"etcd": etcdWorkload, "consul": consulWorklo
 // TestAskBusy asks healthy clusters under steady writes. A run is one asking during which a member is slow and the leader is
 // deposed. All runs of a release share a cluster. None may report a difference, and 11 of 12 must conform.
 func TestAskBusy(t *testing.T) {
-	if *turn >= 0 || *again != "" {
+	if *again != "" {
 		t.Skip("it plays no bug")
 	}
 	first := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))

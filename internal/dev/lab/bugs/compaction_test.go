@@ -125,7 +125,7 @@ const keeps, forgets = "keeps-tombstones", "forgets-tombstones"
 // TestCompaction compares the disks of healthy brokers with compacted topics. A run is one outage of a broker in the same
 // cluster. The disks are checked at its end, and again when the broker has caught up.
 func TestCompaction(t *testing.T) {
-	if *turn >= 0 || *again != "" {
+	if *again != "" {
 		t.Skip("it plays no bug")
 	}
 	first := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))

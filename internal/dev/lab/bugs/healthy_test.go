@@ -36,9 +36,6 @@ var healthyReleases = [][]*lab.System{
 
 // TestHealthy does to etcd and Vault what makes equal data look different. Nothing may be reported.
 func TestHealthy(t *testing.T) {
-	if *turn >= 0 {
-		t.Skip("-turn plays only one bug")
-	}
 	program := tracecheck(t)
 	first := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
 	for seed := first; seed < first+uint64(*runs); seed++ {

@@ -101,18 +101,16 @@ func (p *proxy) wantDocumented(t *testing.T, system, need string) {
 	}
 }
 
-// eachAskable runs a test for each system. CI has time only for etcd.
+// eachAskable runs a test for each system.
 func eachAskable(t *testing.T, test func(*testing.T, *lab.System)) {
 	if *again != "" {
 		t.Skip("it plays no bug")
 	}
 	for _, release := range askable {
-		if *turn < 0 || release == lab.Etcd34 {
-			t.Run(release.String(), func(t *testing.T) {
-				t.Parallel()
-				test(t, release)
-			})
-		}
+		t.Run(release.String(), func(t *testing.T) {
+			t.Parallel()
+			test(t, release)
+		})
 	}
 }
 
@@ -165,7 +163,7 @@ func TestAskThroughProxy(t *testing.T) {
 
 // TestAskConsulInPages: more keys than fit into one page are each read once, whatever their names.
 func TestAskConsulInPages(t *testing.T) {
-	if *turn >= 0 || *again != "" {
+	if *again != "" {
 		t.Skip("it plays no bug")
 	}
 	r := prepare(t, "pages", lab.Options{System: lab.Consul})
@@ -193,7 +191,7 @@ func TestAskConsulInPages(t *testing.T) {
 // TestAskDamagedEtcd takes a row out of the database of a stopped member. Asking must name that key, user or role.
 // It sends only documented requests, and leaves the revision as it is.
 func TestAskDamagedEtcd(t *testing.T) {
-	if *turn >= 0 || *again != "" {
+	if *again != "" {
 		t.Skip("it plays no bug")
 	}
 	for _, test := range []struct {

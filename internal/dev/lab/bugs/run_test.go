@@ -73,13 +73,10 @@ func prepare(t testing.TB, name string, o lab.Options) *run {
 	return r
 }
 
-// must ends the test if the lab has failed. That says nothing about tracecheck, so with -turn the test is only skipped.
+// must ends the test if the lab has failed.
 func (r *run) must(err error) {
 	r.t.Helper()
-	switch {
-	case err != nil && *turn >= 0:
-		r.t.Skip(err)
-	case err != nil:
+	if err != nil {
 		r.t.Fatal(err)
 	}
 }

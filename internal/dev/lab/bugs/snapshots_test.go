@@ -25,9 +25,6 @@ type tenant struct {
 // TestHealthySnapshots fills the tables of Consul and Nomad, and restarts a server from its snapshot. The snapshots of the
 // servers must agree, whether they were taken at one entry or between writes.
 func TestHealthySnapshots(t *testing.T) {
-	if *turn >= 0 {
-		t.Skip("-turn plays only one bug")
-	}
 	first := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
 	for seed := first; seed < first+uint64(*runs); seed++ {
 		system := []*lab.System{lab.Consul, lab.Nomad}[seed%2]
