@@ -38,7 +38,8 @@ func (s System) IsEmbedded() bool {
 
 // IsUsersOwn reports whether no known system writes such logs. A bug of the program is then as likely as an accident.
 func IsUsersOwn(s System) bool {
-	return !slices.ContainsFunc(systems.All, func(c *systems.System) bool { return slices.Contains(c.Adapters, s.Adapter) })
+	readsIt := func(c *systems.System) bool { return slices.Contains(c.Adapters, s.Adapter) }
+	return s.Adapter != "" && !slices.ContainsFunc(systems.All, readsIt)
 }
 
 // known returns the program. It has no parts if it is not known, or may be one of several.

@@ -10,6 +10,7 @@ const latestFirstTerm = 2
 // Elections is what the steps of one group have shown of its terms.
 type Elections struct {
 	first, won uint64   // the terms of the first election and of the highest win; 0 until there is one
+	hasMovedOn bool     // a later term than that of the first win has had a leader
 	active     spec.Set // the servers that have reached the first term
 	emptied    spec.Set // those that have started below it since the last win
 
@@ -34,6 +35,7 @@ func (e *Elections) Take(kind spec.Kind, self spec.ID, term uint64, leads bool) 
 	areAllBack := e.back.Len() >= max(e.active.Len(), 2)
 	startsOver = e.again != 0 && (wins || areAllBack) && !e.onlySomeRestarted()
 	if wins {
+		e.hasMovedOn = e.hasMovedOn || e.won != 0 && term > e.won
 		e.won, e.again, e.emptied = max(e.won, term), 0, spec.Set{}
 	}
 	return startsOver
@@ -46,7 +48,7 @@ func (e *Elections) elect(self spec.ID, term uint64, campaigns bool) {
 	}
 	isFirst := term <= e.first && e.first <= latestFirstTerm
 	// A server that has missed the first election may hold it late. If it wins too, that is a split brain.
-	goesBack := term < e.won || campaigns && e.active.Has(self) || e.emptied.Len() > 0
+	goesBack := e.hasMovedOn || campaigns && e.active.Has(self) || e.emptied.Len() > 0
 	switch {
 	case e.again == 0 && e.won != 0 && isFirst && goesBack:
 		e.again, e.back = term, spec.SetOf(self)

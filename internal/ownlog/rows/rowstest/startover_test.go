@@ -40,6 +40,7 @@ func TestClusterStartsOver(t *testing.T) {
 		"nobody wins the second":         {long + "n1 stands 1, n2 stands 1, ", open},
 		"only wins are logged":           {"n1 wins 1, n2 wins 2, n3 wins 1, ", open},
 		"a split brain":                  {short + "n3 stands 1, n3 wins 1, ", bad},
+		"a split brain in term 2":        {"n1 stands 1, n1 stands 2, n1 wins 2, n3 stands 1, n3 stands 2, n3 wins 2, ", bad},
 		"a double vote":                  {short + "n3 stands 1, n2 backs n3 in 1, n3 wins 1, ", bad},
 		"one term falls":                 {long + "n1 stands 1, ", bad},
 		"the others go on":               {long + "n1 stands 1, n2 stands 3, n2 wins 3, ", bad},
