@@ -67,7 +67,7 @@ function sign(kind, x, y, color) {
     case Sign.begins: return draw("path", { d: `M${x} ${y - 7}l7 7l-7 7l-7 -7z`, fill: color, stroke: "var(--paper)", "stroke-width": 1.5 });
     case Sign.snapshot: return draw("rect", { x: x - 4, y: y - 4, width: 8, height: 8, fill: "var(--paper)", stroke: "var(--ink)", "stroke-width": 2 });
   }
-  return dot(4, "var(--bad)", "var(--paper)");
+  return dot(4, "var(--soft)", "var(--paper)");
 }
 
 // place says where a line is, as a person would.

@@ -12,7 +12,7 @@ const incidents = {
   /**
    * parts are the other scripts' objects, which get their members after they are declared.
    * @returns {{
-   *   strip: {left: number, width: number, axis: {position(moment: unknown): number},
+   *   strip: {left: number, width: number, bars: object[], axis: {position(moment: unknown): number},
    *     x(position: number): number, y(lane: number): number, render(): void},
    *   list: {rows: {parentNode: HTMLElement}[]},
    *   lines: {show(source: number, line: number): void, text(source: number, line: number): Promise<string | undefined>},
@@ -43,6 +43,20 @@ const incidents = {
   gravest() {
     const accident = data.rows.findIndex(incidents.isAccident);
     return accident >= 0 ? accident : data.rows.findIndex((/** @type {Row} */ row) => row.kind === "incident");
+  },
+
+  /**
+   * costly returns the last few incidents that cost a leader, each with the number of its row.
+   * @returns {{text: string, k: number}[]}
+   */
+  costly() {
+    const most = 4;
+    /** @type {Set<number>} */
+    const numbers = new Set(report.story?.outages.flatMap((/** @type {{incidents: number[]}} */ outage) => outage.incidents));
+    return [...numbers].sort((a, b) => a - b).slice(-most).map(number => ({
+      text: report.story.incidents[number].text,
+      k: data.rows.findIndex((/** @type {Row} */ row) => row.kind === "incident" && row.incident === number),
+    }));
   },
 
   /** @param {Row} row */
@@ -124,8 +138,7 @@ const incidents = {
       const [left, right] = incidents.ends(place, kind === "down" || kind === "stopped"), y = strip.y(place.lane);
       if (right < strip.left - 6 || left > strip.width) continue;
       picture.append(draw("rect", { class: "incident", x: left, y: y - 9, width: right - left, height: 18, rx: 3 }, draw("title", {}, text)));
-      const from = Math.max(left, strip.left - 6);
-      if (7 * kind.length + 16 < right - from) picture.append(draw("text", { class: "kind", x: from + 11, y: y + 4 }, kind));
+      strip.bars.push({ lane: place.lane, left: Math.max(left, strip.left - 6), right, texts: [kind], look: "kind", fill: "var(--incident-paper)" });
     }
   },
 

@@ -55,8 +55,11 @@ function head() {
   const [first, ...others] = [...lost, ...report.story?.head ?? []];
   const more = others.filter(({ text }) => !report.story.incidents.some(incident => incident.text === text)); // the list has those
   $("headline").textContent = first ? sentence(first.text) : headline();
-  $("head").append(...more.map(({ text, at }) => {
-    const k = at ? data.rows.findIndex(row => row.line === at.line && data.sources[row.source] === at.source) : -1;
+  const rowAt = at => at ? data.rows.findIndex(row => row.line === at.line && data.sources[row.source] === at.source) : -1;
+  const items = more.map(({ text, at }) => ({ text, k: rowAt(at) }));
+  const isRemark = ({ k }) => k >= 0 && data.rows[k].kind !== "violation";
+  const costly = incidents.costly().filter(({ text }) => text !== first?.text);
+  $("head").append(...[...items.filter(item => !isRemark(item)), ...costly, ...items.filter(isRemark)].map(({ text, k }) => {
     if (k < 0) return make("li", {}, make("span", { className: "timeless" }, text));
     const link = make("button", {}, data.rows[k].clock || `line ${number(data.rows[k].line)}`);
     link.addEventListener("click", () => { view("story"); select(k); });
@@ -76,7 +79,7 @@ function legend() {
   const entry = (kind, text, color = "var(--soft)") => make("span", {}, draw("svg", { width: 18, height: 14 }, sign(kind, 8, 7, color)), text);
   const keys = [["j k", "next, previous"], ["n", "next violation"], ["a s", "every line, story"], ["/", "search"], ["+ − 0", "zoom"]];
   $("legend").append(make("span", {}, "Colour is the term."), entry(Sign.won, "elected"), entry(Sign.lost, "campaigned, not seen to win"), entry(Sign.granted, "voted for it"),
-    entry(Sign.refused, "refused"), entry(Sign.starts, "starts"), entry(Sign.stops, "stops"), entry(Sign.snapshot, "installs a snapshot"),
+    entry(Sign.refused, "refused"), entry(Sign.starts, "starts"), entry(Sign.stops, "stops"), entry(Sign.snapshot, "installs a snapshot"), entry(Sign.acts, "writes this line"),
     ...(data.incidents.length ? [entry(Sign.begins, "an incident begins", "var(--unsure)"), entry(Sign.begins, "data may be gone", "var(--bad)"), make("span", {}, make("i", { className: "outage" }), "no leader is seen")] : []),
     ...keys.map(([key, text]) => make("span", { className: "keys" }, make("kbd", {}, key), ` ${text}`)));
 }

@@ -4,6 +4,8 @@ const strip = {
   view: null, // [from, to] of what is shown, as positions
   height: 28, // of a lane
   left: 96, // where the lanes begin
+  bars: [], // those drawn that may get a label, the topmost last
+  marks: [], // the x of each sign drawn, by lane
 };
 
 // use chooses the axis, and shows the whole run.
@@ -37,6 +39,8 @@ strip.render = () => {
   picture.append(draw("clipPath", { id: "view" }, draw("rect", { x: strip.left - 6, y: 0, width: width - strip.left, height })));
   if (strip.axis.byTime) strip.ticks(picture);
   picture.append(...data.servers.map((server, k) => strip.name(strip.names[k], server.name, k)));
+  strip.bars = [];
+  strip.marks = data.servers.map(() => []);
   incidents.outages(inside, height);
   tracks.lanes(inside);
   incidents.bars(inside);
@@ -50,6 +54,7 @@ strip.render = () => {
   inside.append(messages);
   strip.crowded = strip.axis.rows.filter((at, k) => at >= from && at <= to && !incidents.hidden(data.rows[k])).length > 60;
   data.rows.forEach((row, k) => strip.moment(inside, row, k, height));
+  inside.append(...strip.bars.flatMap(strip.barLabel));
   picture.append(inside);
   $("strip").replaceChildren(picture);
   clearTimeout(strip.resting); // unpacking lines takes longer than a frame, so wait until the zooming stops
@@ -111,9 +116,25 @@ strip.moment = (picture, row, k, height) => {
   }
   for (const [lane, kind] of row.on) {
     if (kind === Sign.acts) continue;
+    strip.marks[lane]?.push(x);
     const mark = picture.appendChild(sign(kind, x, strip.y(lane), color));
     if (kind === Sign.starts) mark.setAttribute("transform", `rotate(90 ${x} ${strip.y(lane)})`); // across the lane
   }
+};
+
+// barLabel names the k-th bar where it has the fewest signs. The label lies on top, so it stays legible if there is no gap.
+strip.barLabel = ({ lane, left, right, texts, look, fill }, k) => {
+  const letter = 7, margin = 8, y = strip.y(lane);
+  if (right - left < letter + 2 * margin) return [];
+  const above = strip.bars.slice(k + 1).filter(bar => bar.lane === lane && bar.right > left);
+  const end = Math.min(right, strip.width - 12, ...above.map(bar => bar.left));
+  const text = texts.find(text => left + letter * text.length + 2 * margin <= end);
+  if (!text) return [];
+  const width = letter * text.length, room = width + 2 * margin;
+  const covered = from => strip.marks[lane].filter(x => x > from && x < from + room).length;
+  const places = [left, ...strip.marks[lane].filter(x => x > left && x + room <= end)];
+  const x = margin + places.reduce((best, from) => covered(from) < covered(best) ? from : best);
+  return [draw("rect", { x, y: y - 7, width, height: 14, fill }), draw("text", { x: x + 1, y: y + 4, class: look }, text)];
 };
 
 // color is that of the signs of a row.

@@ -26,7 +26,7 @@ tracks.overtaken = term => {
 
 // lanes draws what each server was at each time. All stretches that look alike share one path.
 tracks.lanes = picture => {
-  const paths = new Map(), labels = [];
+  const paths = new Map();
   data.servers.forEach((server, lane) => tracks.walk(strip.axis.turns[lane], strip.width - 12, (k, left, right) => {
     const { role, term } = server.turns[k], y = strip.y(lane);
     const stretch = (look, from, to) => {
@@ -39,10 +39,9 @@ tracks.lanes = picture => {
     const stale = Math.max(left, Math.min(right, tracks.overtaken(term)));
     stretch("leader", left, stale);
     if (stale < right) stretch("stale leader", stale, right);
-    const label = [`${report.story.word} ${term}`, `${term}`].find(text => 7 * text.length + 14 < stale - left);
-    if (label) labels.push(draw("text", { x: left + 8, y: y + 4, class: "inside" }, label));
+    strip.bars.push({ lane, left, right: stale, texts: [`${report.story.word} ${term}`, `${term}`], look: "inside", fill: hue(term) });
   }));
-  picture.append(...Array.from(paths.values(), path => draw("path", path)), ...labels);
+  picture.append(...Array.from(paths.values(), path => draw("path", path)));
 };
 
 // commits draws the commit index as an area. Where it is flat, the cluster committed nothing.
