@@ -23,6 +23,15 @@ func (l *incarnation) find(kind record.ObservationKind) *event {
 	return nil
 }
 
+// showsProcess reports whether an incarnation has a line that is surely the server's own. A bare error, or a line without a time, may
+// be from the shell that starts it.
+func (l *incarnation) showsProcess() bool {
+	return slices.ContainsFunc(l.events, func(e *event) bool {
+		isDatedMessage := !e.Guessed && e.Kind != record.NamedError
+		return isDatedMessage || e.Group != nil || e.ends()
+	})
+}
+
 // split divides the events of a server into incarnations. A start of Raft begins one only if the log has no line for the start
 // of a process, or after a shutdown message.
 func (s *server) split() []*incarnation {
@@ -200,7 +209,7 @@ func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
 	longEnough := s.log != nil && timeOf(lastLine).since(timeOf(s.log.First)) >= limit.Shutdown
 	watched := next.start.Kind == record.ProcessStarted && (l.start != nil && l.start.Kind == record.ProcessStarted || longEnough)
 	crash, cleanStop := next.find(record.FoundCrash), next.find(record.FoundCleanStop)
-	if !watched && len(l.events) == 0 { // the lines before the start may be its own first ones
+	if !watched && !l.showsProcess() { // the lines before the start may be its own first ones
 		if crash == nil {
 			return nil
 		}
@@ -365,7 +374,7 @@ func (q *analysis) joins(s *server, all []*incarnation) {
 			s.joins = append(s.joins, stretch{e.at().minus(limit.ClockSlack), until})
 		}
 	}
-	if len(all) < 2 || len(all[0].events) > 0 || all[1].find(record.FoundNoData) == nil {
+	if len(all) < 2 || all[0].showsProcess() || all[1].find(record.FoundNoData) == nil {
 		return
 	}
 	first := all[1]
