@@ -50,6 +50,10 @@ var recordedHealths = []struct {
 	{"testdata/present/rolling", "", health.Works, "1 may fail"},
 	// All servers of Consul were killed. The lines of compose are synthetic, and begin with a carriage return.
 	{"testdata/present/compose", "", health.Down, "exited"},
+	// Two were killed, and those lines begin with a colour.
+	{"testdata/present/compose-in-colour", "", health.Down, "exited"},
+	// All links of Consul were cut and have healed. Some old requests time out after that.
+	{"testdata/faults/consul-all-links", "", health.Works, "n3 leads"},
 	// Both followers of Consul were paused, and have written nothing since the logs begin. The requests of the leader only time out.
 	{"testdata/present/followers-paused", "", health.Down, "Only 1 of 3 voters can take part"},
 	// The leader of ovsdb-server was killed and started.

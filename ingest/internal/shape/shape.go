@@ -224,16 +224,14 @@ func Uncoloured(line []byte) []byte {
 	if at < 0 {
 		return line
 	}
-	if Like(line, "\r\x1b[K") { // compose wipes the terminal's line before it says that a container has exited
-		line, at = line[1:], 0
-	}
 	plain := make([]byte, 0, len(line))
 	for at >= 0 {
 		plain = append(plain, line[:at]...)
 		line = line[at+sequence(line[at:]):]
 		at = bytes.IndexByte(line, escape)
 	}
-	return append(plain, line...)
+	// Compose returns to the start of the terminal's line before it says that a container has exited.
+	return bytes.TrimPrefix(append(plain, line...), []byte("\r"))
 }
 
 const escape = 0x1b
