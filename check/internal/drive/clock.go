@@ -52,3 +52,19 @@ func yearIn(lines [][]byte) int {
 
 // skewed reports whether the clocks of the servers are known to disagree, even after they were corrected.
 func (c *clock) skewed() bool { return c.merged != nil && c.merged.Skewed() }
+
+// liveClock is the present by the clock of the logs. It runs on after their latest line, and never goes back: if the next line is
+// older than the present, it waits for the logs to catch up.
+type liveClock struct {
+	now, latest int64     // in nanoseconds since 1970
+	readAt      time.Time // by our own clock: since when latest is the time of the latest line
+}
+
+// since moves the clock, and returns how far it is past the time of the latest line.
+func (c *liveClock) since(latest int64, wall time.Time) time.Duration {
+	if latest != c.latest || c.readAt.IsZero() {
+		c.latest, c.readAt = latest, wall
+	}
+	c.now = max(c.now, latest+int64(wall.Sub(c.readAt)))
+	return time.Duration(c.now - latest)
+}

@@ -33,9 +33,7 @@ type Monitor struct {
 
 	showsHealth bool // the lines are of a kind that can, so an unknown health is news
 
-	linesSeen   uint64    // how many lines had been read when [Monitor.silence] was last asked
-	linesSeenAt time.Time // since when there are that many
-
+	present  liveClock
 	now      func() time.Time
 	assessed time.Time // when the health was last shown to the publisher
 }
@@ -291,13 +289,8 @@ func (d *Driver) State() *story.State {
 	return d.story.StateAfter(d.live.silence().Nanoseconds())
 }
 
-// silence returns for how long no line has come.
-func (m *Monitor) silence() time.Duration {
-	if lines := m.Report.Lines.Read; lines != m.linesSeen || m.linesSeenAt.IsZero() {
-		m.linesSeen, m.linesSeenAt = lines, m.now()
-	}
-	return m.now().Sub(m.linesSeenAt)
-}
+// silence returns how far the present is past the latest line.
+func (m *Monitor) silence() time.Duration { return m.present.since(m.driver.clock.latest, m.now()) }
 
 // Condition returns how the trace stands.
 func (d *Driver) Condition() *events.Condition {

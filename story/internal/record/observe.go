@@ -18,7 +18,7 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 		w.writer = w.lane(self)
 		p.writesAs(ServerRef{Group: g, ID: self})
 	}
-	if w.Merged || p.untimed != nil || !p.First.Known() { // otherwise reading the time costs more than all the rest
+	if w.Merged || w.Endless || p.untimed != nil || !p.First.Known() { // otherwise reading the time costs more than all the rest
 		w.journal.wrote(w.here())
 	}
 }
