@@ -35,7 +35,7 @@ func jointOf(lines [][]byte, fields wrap.Fields) *Joint {
 // EndsWithProcess is [Part.EndsWithProcess] for each of the joined logs.
 func (j *Joint) EndsWithProcess() bool { return j.form.EndsWithProcess() }
 
-// OfContainers reports whether compose, kubectl or stern has joined the logs. Those follow several containers, also silent ones.
+// OfContainers reports whether compose, kubectl or stern has joined the logs. It does not say how many containers they follow.
 func (j *Joint) OfContainers() bool { return j.form.OfContainers() }
 
 // Prefixed reports whether a line may be one of joined logs.

@@ -25,6 +25,10 @@ func (r *Report) isHealthOfLogs() bool {
 // health writes the state of the members, and what to do about that.
 func (w *writer) health(r *Report, verbose bool) {
 	h := r.Health
+	isAskedFor := r.healthExitCode() != 0
+	if how := health.HowToDecide(h); how != "" && (isAskedFor || h != nil && r.worst() == nil) {
+		w.field("health", 100, "unknown. "+how)
+	}
 	switch {
 	case h == nil:
 		return
@@ -143,7 +147,7 @@ func (r *Report) quorumDocument() *quorumDocument {
 	}
 	a, next := h.Weakest(), r.healthStep()
 	d := &quorumDocument{
-		Text: strings.TrimSpace(h.Text() + " " + h.Conclusion()), Leader: a.Leader.Leader, AccordingTo: a.Leader.By, Voters: a.Counted,
+		Text: h.Text() + " " + cmp.Or(h.Conclusion(), health.HowToDecide(h)), Leader: a.Leader.Leader, AccordingTo: a.Leader.By, Voters: a.Counted,
 		Members: []voterDocument{}, RestsOn: a.Guesses, Assumes: a.Assumes(), Next: next.Text, NextChanges: next.Changes,
 	}
 	if a.Counted > 0 {

@@ -13,12 +13,21 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
 
+// healthOf assesses what the logs show at their end. A cluster is not known to work while a server complains of any peer.
+func healthOf(found *find.State) *health.Health {
+	h := health.Assess(groupsOf(found)...)
+	if cut := found.Unreached; cut != nil && h.Word() == health.Works {
+		return h.If("it does no harm that " + phrase.Subject(cut.From) + " does not reach " + phrase.Subject(cut.To))
+	}
+	return h
+}
+
 // groupsOf converts what the logs show at their end into the observations of package health.
 func groupsOf(found *find.State) (all []health.Group) {
 	g := health.Group{
 		Source: health.Logs, System: found.System, Words: health.Words{Term: found.Word},
 		Members: slices.Clone(found.Members), List: found.List, Voters: found.Voters, Expected: found.Expected, SeesLinks: found.SeesLinks,
-		MayMissFailure: found.MayMissFailure,
+		MayMissFailure: found.MayMissFailure, LacksLogs: len(found.WithoutLog)+len(found.EndedLogs) > 0 || len(found.Members) < 3,
 	}
 	for k, m := range g.Members {
 		g.Members[k].Name, g.Members[k].Why = phrase.Subject(m.Name), reasonFor(m, found)

@@ -78,7 +78,7 @@ func (w *Watch) StateAfter(nanoseconds int64) *State {
 func untold(found *find.State) *State {
 	s := &State{
 		Leaderless: found.Leaderless, Stopped: found.Stopped, Away: found.Away, Rivals: found.Rivals, Adrift: found.Adrift, Groups: found.Groups,
-		OthersSealed: found.OthersSealed, Full: found.Full.Known(), Health: health.Assess(groupsOf(found)...),
+		OthersSealed: found.OthersSealed, Full: found.Full.Known(), Health: healthOf(found),
 	}
 	a := s.Health.Weakest()
 	if a.Leader.Leader != "" {

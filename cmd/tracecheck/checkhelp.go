@@ -46,5 +46,5 @@ others counts only with --strict.`
 // theThreeUses are the examples with which the help of the program and that of check begin.
 const theThreeUses = `  tracecheck check trace.ndjson                 # validate a JSON trace
   tracecheck check /var/lib/kafka               # or Kafka's metadata log
-  kubectl logs -f etcd-0 | tracecheck check -   # pipe a live log
+  kubectl logs -f -l app=etcd --prefix --tail=-1 | tracecheck check -   # all pods, live
   tracecheck check states.ndjson                # check your own Raft, by its states`

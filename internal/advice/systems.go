@@ -114,6 +114,16 @@ func (s System) MissesPeers() bool {
 	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.MissesPeers })
 }
 
+// Addresses returns the forms of address at which such a cluster can be asked, such as "etcd://HOST"; or nil.
+func Addresses(s System) (forms []string) {
+	for _, c := range s.candidates() {
+		if c.Collector != nil {
+			forms = append(forms, c.Collector.Scheme+"://HOST")
+		}
+	}
+	return forms
+}
+
 // Election is [systems.System.Election], or else a time that is enough for the slow defaults of Consul and NATS.
 func (s System) Election() time.Duration {
 	return cmp.Or(s.longest(func(c *systems.System) time.Duration { return c.Election }), 15*time.Second)

@@ -27,7 +27,7 @@ const (
 	SameMoment                // the answers or the disks of several members show the same point of their log
 	NoClone                   // no other server runs under the id of this one
 	NewMember                 // a server that is added has never been a member of this cluster
-	WroteNothing              // an empty file is the log of a member. Without a file: all others would write to the same stream
+	WroteNothing              // an empty file is the log of a member
 	Bootstrap                 // the entries that no leader has written are the same everywhere
 	WipedServer               // nobody counts on what a removed server had before it was wiped
 	ActiveConfigs             // CCF's way to change the voters is safe

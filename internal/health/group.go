@@ -48,6 +48,9 @@ type Group struct {
 	Impaired bool   // clients suffer: a partition is offline, or below min.insync.replicas
 	Remedy   string // the steps that bring offline partitions back; empty if there are none
 
+	// LacksLogs says that some server may have no log among these, or only a part of it.
+	LacksLogs bool
+
 	// Gaps are clauses about what the evidence cannot show. They explain a health that is [Unknown].
 	Gaps []string
 

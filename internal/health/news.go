@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -135,7 +136,7 @@ func (h *Health) mayBeDown() bool {
 func (h *Health) Line() string {
 	const unknown = "The health of the cluster is unknown."
 	if h == nil {
-		return unknown + " The lines do not show who leads"
+		return unknown + " The lines do not show who leads. " + strings.TrimSuffix(HowToDecide(h), ".")
 	}
 	a, opening := h.Weakest(), h.subject()+" is "+string(h.Word())+"."
 	switch {
@@ -151,7 +152,26 @@ func (h *Health) Line() string {
 	for _, clause := range slices.Concat(a.whyUnknown(), Addresses(troubled)) {
 		sentences = append(sentences, asSentence(clause))
 	}
-	return strings.TrimSuffix(strings.Join(sentences, " "), ".")
+	return strings.TrimRight(strings.Join(append(sentences, HowToDecide(h)), " "), ". ")
+}
+
+// HowToDecide says in a sentence which evidence would decide a health that logs leave unknown. It is empty for any other.
+func HowToDecide(h *Health) string {
+	g := Group{Source: Logs, LacksLogs: true}
+	if h != nil {
+		g = h.Weakest().Group
+	}
+	ask := "ask the running cluster"
+	if addresses := advice.Addresses(g.System); addresses != nil {
+		ask = "pass the cluster's address (" + strings.Join(addresses, " or ") + ")"
+	}
+	switch {
+	case h.Word() != Unknown, g.Source != Logs:
+		return ""
+	case g.LacksLogs:
+		return "To find out, pass the whole logs of all servers, or " + ask + "."
+	}
+	return "To find out, " + ask + "."
 }
 
 // whyUnknown returns clauses about what the evidence lacks, if that leaves the health unknown.

@@ -29,7 +29,6 @@ type feed struct {
 	skims   atomic.Pointer[skims] // the loop stores it
 
 	endsWithProcess atomic.Bool // see [ingest.Part.EndsWithProcess]; the goroutine stores it before it delivers a line
-	ofContainers    atomic.Bool // see [ingest.Joint.OfContainers]; likewise
 
 	// These belong to the loop.
 	logs        map[string]*liveLog // by their prefix; that of an ordinary log is empty
@@ -171,7 +170,6 @@ func (r *feedReader) lines(src *ingest.Source) {
 	if joint := r.joint(src); joint != nil {
 		r.skimmer.dealer = joint.Dealer()
 		r.endsWithProcess.Store(joint.EndsWithProcess())
-		r.ofContainers.Store(joint.OfContainers())
 	}
 	dealer, isExport, first := r.skimmer.dealer, r.split && src.Joined(), ""
 	for next() {

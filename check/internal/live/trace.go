@@ -75,15 +75,7 @@ func (t *liveTrace) sortedLogs() (all roster.Cluster) {
 		all.Left.Add(assume.Unchecked, g.tooLate)
 		all.Left = append(all.Left, g.feed.gap()...)
 	}
-	if len(t.logs) == 1 && t.logs[0].isOnlyContainerSeen() {
-		all.Assumed = append(all.Assumed, assume.Assumption{Kind: assume.WroteNothing, Text: "the other servers would write to the same stream"})
-	}
 	return all
-}
-
-// isOnlyContainerSeen reports whether a tool follows several containers, and has delivered the lines of no other one.
-func (g *liveLog) isOnlyContainerSeen() bool {
-	return g.feed.ofContainers.Load() && len(g.feed.order) == 1
 }
 
 // drop ends a trace without a result, because another one has all its lines.

@@ -3,7 +3,6 @@ package present
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
@@ -105,14 +104,17 @@ func (c *Cluster) isOpen(l *link) bool {
 	return l.Missed.Last.Known() && l.from != l.to && !l.from.isRemoved() && c.backAt(l).Time <= l.Missed.Last.Time
 }
 
-// backAt returns the last line that outdates the complaints over a link before it: a start of the peer, or a contact. But a peer
-// that keeps looking for a leader may hear all others, and not the one that leads.
+// backAt returns the last line that outdates the complaints over a link before it: a start of the peer, a contact, or the return of
+// their writer. But a peer that keeps looking for a leader may hear all others, and not the one that leads.
 func (c *Cluster) backAt(l *link) record.Place {
 	s := l.to
 	if c.Skewed {
 		return l.Reached
 	}
-	at := record.Later(l.Answered, s.Started())
+	if l.isOutlivedByPeer() {
+		return s.lastLine()
+	}
+	at := record.Later(record.Later(l.Answered, s.Started()), l.writerRejoined())
 	lacksThisLeader := slices.ContainsFunc(c.leads, func(led *lead) bool {
 		return led.leader == l.from && record.Between(led.Elected, s.LastAlone) > limit.Settling
 	})
@@ -120,6 +122,27 @@ func (c *Cluster) backAt(l *link) record.Place {
 		return at
 	}
 	return record.Later(at, record.Later(s.answer(), s.linkTo(l.from).Heard))
+}
+
+// writerRejoined returns the line in which a server that complained while it was alone follows a leader again. It may itself have
+// been cut off. The result is not known if there is no such line.
+func (l *link) writerRejoined() record.Place {
+	w := l.from
+	wasAlone := isAfter(w.LastAlone, shifted(l.Missed.First, -limit.Quiet)) // a request takes that long to time out
+	follows := w.Alone.Lines == 0 && !w.Leads() && isAfter(w.Followed, w.LastAlone)
+	if wasAlone && follows {
+		return w.Followed
+	}
+	return record.Place{}
+}
+
+// isOutlivedByPeer reports whether a peer has written after the last complaint about it, and neither log would show its return.
+func (l *link) isOutlivedByPeer() bool {
+	margin := limit.Quiet // a peer that is cut off writes between two time-outs
+	if l.Cause == spec.Refused {
+		margin = limit.ClockSlack
+	}
+	return !l.from.logsRecovery() && !l.to.logsRecovery() && record.Between(l.Missed.Last, l.to.lastLine()) > margin
 }
 
 // missedSince returns since when the complaints over a link hold.
@@ -141,7 +164,8 @@ func (c *Cluster) goesOn(l *link) bool {
 	if c.Skewed {
 		return record.Between(missed.Last, l.from.lastLine()) <= limit.Quiet
 	}
-	if l.from.isAlone() && c.age(l.from.LastAlone) <= limit.Quiet && s.isSilentSince(missed.Last) { // it still gets no answer
+	getsNoAnswer := l.from.logsRecovery() && l.from.isAlone() && c.age(l.from.LastAlone) <= limit.Quiet
+	if getsNoAnswer && s.isSilentSince(missed.Last) {
 		return true
 	}
 	isSilent := s.isSilentSince(missed.First)
@@ -177,21 +201,24 @@ func (c *Cluster) showsAway(l *link) bool {
 	case isRefused && lasted >= limit.Overlooked:
 		return true
 	case c.leadsNow(witness), isSilent:
-		return lasted >= c.timeToBlame(l) && !witness.isAlone()
+		return lasted >= c.timeToBlame(l) && !witness.isAlone() && !c.mayBeCutOff(witness)
 	}
 	return false
 }
 
-// isLeaderAmongSilent reports whether a former leader alone writes, although the other members are watched: each has an empty log, or
-// they share its stream. Had they only lost their leader, they would have logged an election.
+// isLeaderAmongSilent reports whether a former leader alone writes, and each other member has an empty log. Had they only lost their
+// leader, they would have logged an election.
 func (c *Cluster) isLeaderAmongSilent(witness *server) bool {
-	if len(witness.StepsDown) == 0 || c.any(func(s *server) bool { return s != witness && s.log != nil }) {
-		return false
-	}
-	silent := c.Basis.List.Of(assume.WroteNothing)
-	sharesStream := silent != nil && c.emptyLogs() == nil
 	withoutLog := c.where(func(s *server) bool { return s.log == nil && !s.isRemoved() })
-	return sharesStream || len(silent) >= len(withoutLog)
+	othersWrite := c.any(func(s *server) bool { return s != witness && s.log != nil })
+	return len(witness.StepsDown) > 0 && !othersWrite && len(c.emptyLogs()) >= len(withoutLog)
+}
+
+// mayBeCutOff reports whether a server misses most of its peers, and their logs are not here. They may work on without it.
+func (c *Cluster) mayBeCutOff(witness *server) bool {
+	missed := c.where(func(s *server) bool { return s.log == nil && c.isOpen(witness.linkTo(s)) })
+	peers := c.where(func(s *server) bool { return s != witness && !s.isRemoved() && !s.isNameless() })
+	return len(missed) > 1 && 2*len(missed) > len(peers)
 }
 
 // timeToBlame returns for how long a witness must miss a peer. One that misses a second peer may itself be at fault.

@@ -18,7 +18,7 @@ type Setting struct {
 	Basis  assume.Basis
 	Skewed bool // the clocks of the logs disagree, so their times are not compared
 
-	// Silence is for how long a live check has had no line. It is 0 for finished logs.
+	// Silence is how far the clock of a live check has run past the last line. It is 0 for finished logs.
 	Silence limit.Span
 }
 

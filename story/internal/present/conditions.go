@@ -81,6 +81,9 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 		leader := c.named[now.Leader]
 		return c.System.MissesFollowers() && (c.emptyLogs() == nil || leader != nil && leader.log != nil)
 	}
+	if s.staysAlone() && !c.seeksLeader(s) {
+		return false // its campaigns have stopped, and no line says why
+	}
 	if c.complains() || s.name == now.Leader {
 		return true
 	}

@@ -67,3 +67,27 @@ func (c *Cluster) beginsWithTimeOut() bool {
 	isTimeOut := func(l *link) bool { return l.TimesOut && record.Between(c.first, l.Broken.First) <= limit.Waking }
 	return c.System.MissesPeers() && c.any(func(s *server) bool { return slices.ContainsFunc(s.own, isTimeOut) })
 }
+
+// unreached returns a link over which complaints go on, even if they blame no member; or nil.
+func (c *Cluster) unreached() *health.Cut {
+	for _, s := range c.servers {
+		if k := slices.IndexFunc(s.own, c.keepsFailing); k >= 0 {
+			return &health.Cut{From: s.name, To: s.own[k].peer}
+		}
+	}
+	return nil
+}
+
+// keepsFailing reports whether the complaints over a link last to the end of the logs. Silence does not end them, because
+// their writer may have died too.
+func (c *Cluster) keepsFailing(l *link) bool {
+	last := l.Missed.Last
+	if record.Between(last, c.end) > max(limit.Settling, intervalsMissed*l.Missed.Interval()) {
+		return false
+	}
+	if l.to == nil { // only an address
+		return isAfter(last, record.Later(l.from.Started(), l.from.Followed))
+	}
+	repeats := record.Between(c.missedSince(l), last) >= max(c.timeToBlame(l), l.Missed.Pauses[0])
+	return c.isOpen(l) && !l.to.isRemoved() && (repeats || l.to.log == nil)
+}

@@ -30,6 +30,11 @@ func (s *server) answer() record.Place {
 // isAlone reports whether it has had no contact since it last said that it has no leader.
 func (s *server) isAlone() bool { return s.LastAlone.Known() && !isAfter(s.contact(), s.LastAlone) }
 
+// logsRecovery reports whether its log has a start or an election. One that has only warnings shows each fault, and not its end.
+func (s *server) logsRecovery() bool {
+	return record.Later(s.Started(), s.Followed).Known() || s.Leader != nil
+}
+
 // lastLine returns the last line that it has written. It is not known if there is none.
 func (s *server) lastLine() record.Place {
 	if s.log != nil {

@@ -57,7 +57,7 @@ func (c *Cluster) standingOf(s *server) Standing {
 		now.Stance, now.Since = Ended, s.Ending.Place
 	case s.Suspended != nil:
 		now.Stance, now.Since = Idle, s.Suspended.Place
-	case s.staysAlone():
+	case c.seeksLeader(s):
 		now.Stance, now.Since = Seeking, s.Lost
 	case !s.IsBound:
 	case now.Leader != s.name:
@@ -73,6 +73,13 @@ func (c *Cluster) standingOf(s *server) Standing {
 // staysAlone reports whether the lines in which a server has no leader go on for longer than an election, and up to the end of its log.
 func (s *server) staysAlone() bool {
 	return s.Alone.Length() >= limit.Overlooked && record.Between(s.Alone.Last, s.lastLine()) <= limit.Quiet
+}
+
+// seeksLeader reports whether a server is still without a leader. If its log would not show that it has found one, that holds only
+// until its next campaign is overdue.
+func (c *Cluster) seeksLeader(s *server) bool {
+	isOverdue := !c.Skewed && c.age(s.Alone.Last) > max(limit.Settling, 2*s.Alone.Interval())
+	return s.staysAlone() && (s.logsRecovery() || !isOverdue)
 }
 
 // isStillSealed reports whether the last process of a server was never unsealed. Vault elects itself while it is initialised, and then

@@ -41,6 +41,8 @@ type State struct {
 	Apart  string // a forced server that may still lead a cluster of its own
 	Unseen string // a server without a log that may have been elected since the last leader was lost
 
+	Unreached *health.Cut // a link over which complaints go on; usually nil
+
 	Stranded *Stranded // nil unless the majority may be gone
 
 	Crashes   map[string]int        // of each member in a crash loop
@@ -101,6 +103,7 @@ func (c *Cluster) State(unclear bool) *State {
 	}
 	c.listMembers(now, last)
 	c.listCuts(now)
+	now.Unreached = c.unreached()
 	switch {
 	case now.Groups != nil && len(now.Members) > 3: // a replicated group has three members or more
 		now.List = min(now.List, health.Servers)
@@ -137,7 +140,7 @@ func (c *Cluster) followLast(now *State, last *lead) {
 		now.Unseen, now.Leaderless = unseen.name, record.Place{}
 	case !now.Leaderless.Known():
 		now.Adrift = c.Standings(Idle, Seeking)
-	case c.isOutageStale(now):
+	case c.isOutageStale(now), c.mayHideElection(now):
 		now.Leaderless = record.Place{}
 	case c.Standings(Seeking) == nil: // no server says by itself that it has no leader
 		if now.RestsOn = c.Basis.Under(last.Elected.Ref, now.Leaderless.Ref).MayInvent(); now.RestsOn != nil {
@@ -156,6 +159,13 @@ func (c *Cluster) isOutageStale(now *State) bool {
 		lastSign = record.Later(lastSign, s.LastAlone)
 	}
 	return c.System.MissesLeader() > 0 && record.Between(lastSign, c.end) > limit.Backoff && !c.majority(now.isAway)
+}
+
+// mayHideElection reports whether enough members are left to elect a leader, and the log of one of them need not show that it has won.
+func (c *Cluster) mayHideElection(now *State) bool {
+	isOut := func(s *server) bool { return now.isAway(s) || c.seeksLeader(s) }
+	mayHaveWon := func(s *server) bool { return s.log != nil && !s.logsRecovery() && !isOut(s) }
+	return c.any(mayHaveWon) && !c.majority(isOut)
 }
 
 // isFollowed reports whether some log shows a server that runs, and has not lost a leader whose own log is missing.
@@ -179,7 +189,17 @@ func (c *Cluster) adrift(now *State, last *lead) []Standing {
 // isLastToWrite reports whether all other logs have ended when a member loses its leader. Nothing then shows that the leader ran on.
 func (c *Cluster) isLastToWrite(x Standing) bool {
 	writesOn := func(s *server) bool { return s.name != x.Server && s.log != nil && isAfter(s.log.Last, x.Since) }
-	return !x.Removed && !c.any(writesOn)
+	return !x.Removed && !c.any(writesOn) && !c.isOutvoted(x)
+}
+
+// isOutvoted reports whether the others have elected a successor to a server after its last contact, and just before it noticed
+// that it is alone. So they had a majority without it.
+func (c *Cluster) isOutvoted(x Standing) bool {
+	s := c.named[x.Server]
+	return slices.ContainsFunc(c.leads, func(l *lead) bool {
+		isAfterCut := !isAfter(record.Later(s.contact(), s.Followed), shifted(l.Elected, -limit.ClockSlack))
+		return l.previous == s && isAfterCut && record.Between(l.Elected, x.Since) <= limit.Backoff
+	})
 }
 
 // mayLeadUnseen returns a server whose log is missing, and which may have succeeded a lost leader; or nil. In some systems, only the

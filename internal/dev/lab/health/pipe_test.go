@@ -153,7 +153,7 @@ func (s pipeScene) judge(r run, p *pipe, played time.Time) {
 		}
 	case s.name == "all-killed" && !p.tellsExit: // no line shows it
 		want = ""
-	case s.name == "followers-paused" && p.startsLate && r.System.Name == "etcd": // the leader's lines are those of one that is cut off
+	case s.name == "followers-paused" && p.startsLate: // the leader's lines are those of one that is cut off
 		want = "The cluster may be down"
 	}
 	if first := said.first(want); want != "" && (first.IsZero() || first.Sub(since) > within) {
