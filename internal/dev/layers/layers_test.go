@@ -36,7 +36,7 @@ var may = map[string][]string{
 	"conventions": {}, // internal/ownlog/conventions
 	"ruletopic":   {}, // internal/ruletopic
 	"invariants":  {"spec"},
-	"replay":      {"startover", "invariants", "judge", "assume", "spec"},
+	"replay":      {"stall", "startover", "invariants", "judge", "assume", "spec"},
 	"order":       {"spec"},
 	"ingest":      {"recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
 	"survivors":   {"systems", "states", "advice", "assume"},
@@ -57,6 +57,7 @@ var may = map[string][]string{
 	"ownlog":      {},       // it has only doc.go, and each of its packages has a line here
 	"oldnames":    {},
 	"census":      {}, // internal/census
+	"stall":       {"spec"},
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
 	"lists":       {},
@@ -66,7 +67,7 @@ var may = map[string][]string{
 	"health":      {"advice", "spec"},            // internal/health
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
-	"report":      {"huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
+	"report":      {"stall", "huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
 	"check":       {"plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
@@ -92,7 +93,7 @@ var may = map[string][]string{
 	"cmd/power":   {},
 	"cmd/child":   {"cmd/power"},
 	"cmd/script":  {"cmd/power"},
-	"cmd/hunt":    {"huntstep", "cmd/child", "cmd/script", "cmd/power", "advice", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
+	"cmd/hunt":    {"stall", "huntstep", "cmd/child", "cmd/script", "cmd/power", "advice", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
 	"cmd/ask":     {"systems", "asked", "ingest"},
 	"cmd/source":  {"systems", "cmd/ask", "check", "ingest"},
 	"cmd/metrics": {"health", "check", "report", "story", "ingest", "adapters", "spec", "oldnames"},
@@ -110,7 +111,7 @@ var forAll = []string{"prose", "lists", "conventions", "ruletopic", "census"}
 // standardOnly are the rooms that import nothing but the standard library and
 // what may says.
 var standardOnly = []string{
-	"spec", "invariants", "order", "replay", "survivors", "states", "assume", "judge", "conventions", "ruletopic",
+	"spec", "invariants", "order", "replay", "stall", "survivors", "states", "assume", "judge", "conventions", "ruletopic",
 	"story", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "census",
 }
 
