@@ -39,6 +39,8 @@ func TestHunts(t *testing.T) {
 		if r := hunt(t, bin, "--replay", "etcd/testdata/stale-read.json", "--", bin+"etcd"); !r.isStaleRead() {
 			t.Fatal(r.text)
 		}
+	})
+	t.Run("no stale read with the fix", func(t *testing.T) {
 		if r := hunt(t, bin, "--replay", "etcd/testdata/stale-read.json", "--", bin+"etcd-3.7"); r.Verdict != "conforms" {
 			t.Fatal(r.text)
 		}
