@@ -155,6 +155,9 @@ func (s pipeScene) judge(r run, p *pipe, played time.Time) {
 		want = ""
 	case s.name == "followers-paused" && p.startsLate: // the leader's lines are those of one that is cut off
 		want = "The cluster may be down"
+		if r.System.Name != "etcd" {
+			within = 20 * time.Second // that is said only after an election, for which tracecheck allows 15 seconds
+		}
 	}
 	if first := said.first(want); want != "" && (first.IsZero() || first.Sub(since) > within) {
 		r.t.Errorf("the %s pipe did not say %q within %v", p.name, want, within)
