@@ -28,9 +28,6 @@ type otherReading struct{ ours, theirs []string }
 // doubtGuesses adds the guesses about keys and numbers to the assumptions of the lines. They are settled if the violations
 // stand under every other reading.
 func (j *Job) doubtGuesses(ctx context.Context, o Options, r *report.Report, lines *verdict.Part) {
-	if r.Adapter != rpc.Adapter.Name {
-		return
-	}
 	guesses := guessesOf(r.Groups)
 	var ours []string
 	for _, guess := range guesses {
@@ -108,7 +105,7 @@ func (j *Job) conformsAs(ctx context.Context, o Options, keys []string) bool {
 		return false
 	}
 	defer t.Close()
-	o.Once, o.Live = true, false
+	o.Once, o.Live, o.MaxFindings = true, false, 1
 	d := NewDriver(t, o)
 	d.Stop = func() bool { return ctx.Err() != nil }
 	if d.Run() != nil || d.Stop() {

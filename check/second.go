@@ -4,14 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A job may have a second one beside it, whose lines cannot be merged with its own: see quorums.go and ways.go. This file runs that
+// A job may have a second one beside it, whose lines cannot be merged with its own: see quorums.go. This file runs that
 // one, and adds its result to the report.
 
 // checkBeside returns the result of the job beside j, or nil if there is none.
@@ -31,11 +30,6 @@ func (j *Job) checkBeside(ctx context.Context, o Options) (*Result, error) {
 // partitions have the highest bit.
 const inSecond spec.Ref = 1 << 62
 
-// mayTakeIn reports whether the result of a second job belongs into a report.
-func mayTakeIn(r *report.Report, second *Result) bool {
-	return second.Err == nil && (second.Report.Adapter != rpc.Adapter.Name || isOfSameRun(r, second.Report))
-}
-
 // takeIn adds the report of a second job to that of the first, and returns its part.
 func takeIn(r, from *report.Report) verdict.Part {
 	place := r.Place
@@ -46,14 +40,8 @@ func takeIn(r, from *report.Report) verdict.Part {
 		}
 		return place(ref)
 	}
-	var part verdict.Part
-	if from.Adapter == rpc.Adapter.Name {
-		part = joinWay(r, from)
-		r.Files = "the states and the calls of one run"
-	} else {
-		takeElections(r.Summary, from.Summary.Account)
-		part = partOf(from)
-	}
+	takeElections(r.Summary, from.Summary.Account)
+	part := partOf(from)
 	for i := range part.Notes {
 		if part.Notes[i].At != 0 {
 			part.Notes[i].At |= inSecond

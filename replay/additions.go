@@ -3,6 +3,8 @@ package replay
 import (
 	"fmt"
 	"math/bits"
+	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -174,6 +176,9 @@ func (u *Unseen) howToAdd(a addition) string {
 		return fmt.Sprintf("add a row for %s, and log its line if the program has none", a.row)
 	case u.way == viaLines && a.row != "", u.way == viaNativeLines:
 		return "log " + a.what
+	case slices.Contains(u.keys, a.key):
+	case u.way == viaStates && a.key == "log":
+		return `add "log" to each state: its last few entries, each with "index", "term" and "command"`
 	case u.way == viaStates && a.key != "":
 		return fmt.Sprintf("add %q to each state", a.key)
 	}
@@ -188,4 +193,21 @@ func (u *Unseen) howToDeclare() string {
 		return ""
 	}
 	return "add --whole-run" + u.voters + " (only if the cluster starts empty and every step has a line, also a step down to follower)"
+}
+
+// keysOfStates returns the keys that the states of a group have had, whatever their values.
+func (t *trial) keysOfStates() (keys []string) {
+	readings := t.group.Recording.Keys
+	if readings == nil {
+		readings = t.group.Keys
+	}
+	for _, reading := range readings {
+		if key := reading[strings.LastIndexByte(reading, ' ')+1:]; t.group.OfStates && key != "" {
+			keys = append(keys, key)
+		}
+	}
+	if slices.Contains(keys, "log") && t.first.MaxCommit == 0 { // its entries would have the terms
+		keys = append(keys, "lastLogTerm")
+	}
+	return keys
 }

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -30,7 +31,7 @@ func (c *comparison) add(a *spec.Action) {
 // applies gives the invariants what a server has applied. The machine's guards do not see it, since such lines may skip
 // and repeat indexes.
 func (t *trial) applies(a *spec.Action, text []byte) {
-	book := &t.first
+	book := cmp.Or(t.replicas, &t.first)
 	book.Step(&spec.Action{Kind: spec.Observe, Group: a.Group, Server: a.Server, Ref: a.Ref})
 	for _, e := range a.Entries {
 		book.AddFact(&spec.Fact{Kind: spec.Applied, Server: a.Server, Index: a.Index, Hash: e.Hash, Known: true})

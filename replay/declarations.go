@@ -19,8 +19,10 @@ const indexesFromOne = "findings count entries from 1, as the paper does, so eac
 func (t *trial) noteReading(s *Summary) {
 	g := t.group
 	if g.Plain && g.Index == 0 {
-		s.note("reading", strings.Join(g.Keys, ", "))
-		if learned := g.Conventions.Beyond(conventions.OfEvents); learned != "" {
+		if g.Recording.Keys == nil {
+			s.note("reading", strings.Join(g.Keys, ", "))
+		}
+		if learned := g.Conventions.Beyond(conventions.OfEvents); learned != "" && g.Recording.Keys == nil {
 			s.note("logging", "conventions: "+learned)
 		}
 		if g.Conventions.Holds(conventions.IndexesFromZero) && len(t.found) > 0 {
@@ -34,7 +36,7 @@ func (t *trial) noteReading(s *Summary) {
 		}
 		s.note("likely", strings.Join(texts, "; "))
 	}
-	if len(g.Unread) > 0 && !t.calls {
+	if len(g.Unread) > 0 && !t.hasCalls() {
 		s.note("unread", "no rule looks at the keys "+strings.Join(g.Unread, ", "))
 	}
 }
@@ -53,6 +55,8 @@ func (t *trial) noteDeclarations(s *Summary) {
 	mayBeWholeRun := !g.WholeRun && !showsEverything && g.Profile.BootstrapTerm == 0
 	switch {
 	case t.calls || g.Implied == 0 && !g.Recorded:
+	case g.Conventions.Denies(conventions.FixedVoters) && g.Conventions.Holds(conventions.States):
+		s.note("voters", `they change, so no majority was checked after that; add "config":{"voters":[…]} to each state`)
 	case g.Conventions.Denies(conventions.FixedVoters):
 		s.note("voters", "they change, so no majority was checked after that; the native format can show to which voters")
 	case g.WholeRun && !g.Declared():

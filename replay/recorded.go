@@ -59,6 +59,9 @@ func (t *trial) record(a *spec.Action) {
 	if a.Kind == spec.Restart {
 		t.hasRestartLine = true
 		t.recorded |= keptBy(a.After.Has)
+		if t.group.OfStates && t.first.MaxTerm > 0 { // one restart does not vouch for another
+			t.hiddenKept |= keptBy(^a.After.Has)
+		}
 		return
 	}
 	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != a.Server && shown&spec.HasTerm != 0
@@ -121,6 +124,12 @@ func (t *trial) evidence() evidence {
 	all := t.recorded | everyStep.when(countsAll) | extents.when(!t.hasOpenRequest) | restartLines.when(!g.GuessedRestart) | exactLogs.when(g.Recorded)
 	if g.OfStates { // each shows the same variables, so it is no gap if no server has voted or committed
 		all |= (votes | ballots).when(t.shown.claims&spec.HasVote != 0) | leaderTerms | (leaderLogs | exactLogs).when(all.has(logs))
+		all &^= t.hiddenKept
+	}
+	if t.hasCalls() && !countsAll {
+		all = all&^logs | t.evidenceOfCalls()
+	} else if t.hasCalls() {
+		all |= t.evidenceOfCalls() &^ restartLines
 	}
 	if !t.hasRestartLine && countsAll && g.Shows&spec.ShowsRestart != 0 { // there was no restart, or it would have a line
 		all |= keptBy(t.shown.claims)

@@ -52,7 +52,7 @@ func (t *trial) guessesUnder(r *spec.Rule) assume.List {
 // guessesOfMajorities returns those on which the findings of a whole run rest that a missing line would explain.
 func (t *trial) guessesOfMajorities() assume.List {
 	if t.rows == nil || !t.group.Counted {
-		return nil
+		return t.guessesOfVoters()
 	}
 	for id := range t.group.Servers() {
 		if id := spec.ID(id + 1); t.mayBeOtherName(id) && t.lines.writer(id).named && !t.isStatedVoter(id) {

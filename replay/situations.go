@@ -80,7 +80,7 @@ func (t *trial) counter() *situations.Counter {
 
 // countSituations adds the situations of a group to the summary.
 func (t *trial) countSituations(s *Summary) {
-	if t.situations == nil || !t.calls && t.shown.kinds&(1<<spec.Send) == 0 {
+	if t.situations == nil || !t.hasCalls() && t.shown.kinds&(1<<spec.Send) == 0 {
 		return
 	}
 	if s.Situations == nil {
@@ -89,8 +89,8 @@ func (t *trial) countSituations(s *Summary) {
 	for i, n := range t.situations.Counts {
 		sum := &s.Situations[i]
 		sum.Count += n
-		sum.NeedsSteps = sum.NeedsSteps && t.calls
-		sum.NeedsRestarts = sum.NeedsRestarts && !t.situations.Restarts && (t.calls || t.group.Shows&spec.ShowsRestart == 0)
+		sum.NeedsSteps = sum.NeedsSteps && t.hasCalls()
+		sum.NeedsRestarts = sum.NeedsRestarts && !t.situations.Restarts && (t.hasCalls() || t.group.Shows&spec.ShowsRestart == 0)
 	}
-	s.OwnRecorder = s.OwnRecorder || t.calls || t.group.Recorded
+	s.OwnRecorder = s.OwnRecorder || t.hasCalls() || t.group.Recorded
 }

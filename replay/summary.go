@@ -219,10 +219,12 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	t.coverOutdated(s)
 	t.coverUnfetched(s)
 	t.noteUnproved(s)
-	switch {
-	case t.calls:
+	t.noteStates(s)
+	if t.calls || t.besideCalls {
 		t.noteCalls(s)
-	case !t.group.Recorded, t.accused == aboutTrace:
+	}
+	switch {
+	case t.calls, !t.group.Recorded, t.accused == aboutTrace:
 	case len(t.history.actions) > 0 && t.lines.guesses() == nil:
 		c.noteProfile(t, s)
 	}
@@ -240,7 +242,7 @@ func (c *Checker) cover(s *Summary, live []*trial, shows spec.Facts) (verified u
 		}
 		cov := Coverage{Rule: r, Broken: c.quality[r], Missing: r.Needs &^ shows}
 		for _, t := range live {
-			if t.calls {
+			if t.calls || t.hasCalls() && slices.Contains(msgcheck.Rules, r) {
 				cov.Missing = 0 // the message check needs no state
 			}
 			n := t.tally(r)
@@ -317,6 +319,9 @@ func judged(r *spec.Rule, live []*trial) bool {
 	ofSteps := func(t *trial) bool { return !t.calls }
 	if len(live) > 0 && !slices.ContainsFunc(live, ofSteps) {
 		return slices.Contains(msgcheck.Rules, r) || slices.Contains(rulesOfReplicas, r)
+	}
+	if slices.Contains(msgcheck.Rules, r) && slices.ContainsFunc(live, (*trial).hasCalls) {
+		return true
 	}
 	if r.Invariant() { // the invariants do not apply to a user's specification
 		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() })

@@ -13,9 +13,10 @@ type Unseen struct {
 
 	way      way
 	shown    evidence
-	voters   string // the flag that names them, or "" if they are known
-	hasCalls bool   // they are recorded beside this way
-	hasGaps  bool   // the trace is known not to be a whole run
+	keys     []string // that the states have, so that no advice asks for them
+	voters   string   // the flag that names them, or "" if they are known
+	hasCalls bool     // they are recorded beside this way
+	hasGaps  bool     // the trace is known not to be a whole run
 }
 
 // unseen returns the bugs for which the steps of the user's own recording lack a value, or each rule was left undecided at some step.
@@ -30,6 +31,8 @@ func unseen(coverage []Coverage, groups []*trial, viaRows bool) *Unseen {
 			u = &Unseen{way: t.way(viaRows), voters: t.votersFlag()}
 		}
 		u.shown |= t.evidence()
+		u.keys = append(u.keys, t.keysOfStates()...)
+		u.hasCalls = u.hasCalls || t.hasCalls()
 		u.hasGaps = u.hasGaps || t.cannotBeWhole()
 	}
 	if u == nil {

@@ -123,9 +123,12 @@ func (m *Machine) inOrder(s *server, n uint64) {
 	}
 }
 
-// mayHaveLoadedSnapshot reports whether a snapshot up to n would explain a state. No state shows one, and many programs leave their
-// commit index as it was when they load it.
+// mayHaveLoadedSnapshot reports whether a leader's snapshot up to n would explain a state. Many programs leave their commit index as
+// it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
+	if c := &m.action.After; m.ofState && c.Has&HasSnapshot != 0 {
+		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun())
+	}
 	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
 }
 

@@ -45,10 +45,10 @@ func (m *Machine) claim(s *server, c *State) {
 			s.commitFall.shows(c.CommitIndex)
 		}
 	}
-	if newSnapshot {
+	if newSnapshot && !m.mayHaveLoadedSnapshot(s, c.SnapshotIndex) {
 		m.coversCommitted(s, c.SnapshotIndex)
 	}
-	if applies {
+	if applies && !m.ofState {
 		m.configApplied(s, s.configs[1])
 	}
 	if c.Has&HasApplied != 0 {

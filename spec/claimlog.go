@@ -14,6 +14,10 @@ func (m *Machine) claimLog(s *server, c *State) {
 	case term > s.term.Hi.N:
 		m.entryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
 	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
+		if m.Group.OfStates {
+			m.reportCandidateWithEntry(s, c)
+			break
+		}
 		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 	if m.showsDeposedLeader(s) {
@@ -25,7 +29,7 @@ func (m *Machine) claimLog(s *server, c *State) {
 	}
 	s.logShownAt = m.ref
 	switch { // everything it appended as leader is visible now
-	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N):
+	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !(m.ofState && c.Role == Leader):
 		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
 	case s.roles.has(Leader):
 		s.mayAppend(s.knownTerm())

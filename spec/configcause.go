@@ -243,10 +243,12 @@ func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
 
 // keepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.
 func (m *Machine) keepsKind(s *server, e *Entry, t Tip) {
-	if e.Kind == UnknownEntry {
+	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
+	isChange := func(c configEntry) bool { return c.tip == t }
+	if e.Kind == UnknownEntry || m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange)) {
 		return
 	}
-	i := slices.IndexFunc(m.changes, func(c configEntry) bool { return c.tip == t })
+	i := slices.IndexFunc(m.changes, isChange)
 	r := m.Lineage.Run(t.Run)
 	isToldCommand := i < 0 && len(m.changes) < maxConfigEntries && r.watched && !r.byPromise && r.Low <= t.Index && t.Index <= r.told
 	switch {

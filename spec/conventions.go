@@ -42,8 +42,11 @@ func (g *Group) Adopt(v conventions.Value) {
 	if !promisesCopies && !v.Holds(conventions.FollowerLogs) {
 		g.Implied |= ImpliedCopies
 	}
-	g.Profile.SelfVoteOnTimeout = !v.Denies(conventions.SelfVote)
 	g.Profile.AppliesCommandsOnly = v.Denies(conventions.AppliesEveryEntry)
+	if v.Holds(conventions.States) { // their header has the rest
+		return
+	}
+	g.Profile.SelfVoteOnTimeout = !v.Denies(conventions.SelfVote)
 	g.Profile.CommitsPastRequest = !v.Holds(conventions.EveryMessage)
 	g.Profile.CommitMayFall = !v.Holds(conventions.EveryMessage)
 }

@@ -10,7 +10,8 @@ func (m *Machine) mayHaveLost(s *server, term uint64) bool {
 	// Each answer must stand behind the earlier lines of its server. The lines of the sends see to that, or a single file.
 	showsSends := m.Group.Shows&ShowsSends != 0 && m.action.Flags&Unplaced == 0
 	inOrder := showsSends || m.isOrderedRun()
-	return s.disk.crashedIn >= term && inOrder && m.seesReceipts() && !s.anyRequest
+	isKnown := !s.anyRequest && !s.hasAnsweredAhead
+	return s.disk.crashedIn >= term && inOrder && m.seesReceipts() && isKnown
 }
 
 // countsCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.

@@ -246,6 +246,7 @@ func (m *Machine) electionQuorum(s *server, term uint64) (votesAreKnown bool) {
 			}
 		}
 		m.becauseConfig(b, s, s.granted)
+		m.becauseStored(b, s)
 		b.Allowed = sprintf("staying Candidate until a majority of %s has voted for it in term %d", config, term)
 		if m.impliesMessages() && m.votesUnseen() && s.granted.Len() <= 1 && !m.action.shows(HasVote) {
 			b.Help = "a program that does not log its votes has no line for every step; check it without --whole-run"

@@ -51,6 +51,7 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	}
 	if leads {
 		s.anyAnswer = m.gaps > 0 || m.Group.Implied&ImpliedCopies != 0 && !m.logs(conventions.Receipts)
+		s.anyAnswer = s.anyAnswer || m.logs(conventions.CommitQuorum)
 		return
 	}
 	if a.answersLeader() && s.owesAnswer || m.leader == Nil { // the request has a line, or nobody can have sent one
@@ -93,12 +94,15 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 	}
 	c := m.server(candidate)
 	asks := Message{Type: RequestVoteRequest, Has: MsgTerm, From: candidate, To: s.id, Term: term}
-	if c.candidacy.Term == term && term != 0 {
+	if o := c.offeredIn(term); o != nil {
+		asks.Has |= logPlace
+		asks.LogIndex, asks.LogTerm = o.lastIndex, o.lastTerm
+	} else if c.candidacy.Term == term && term != 0 {
 		asks.Has |= logPlace
 		asks.LogIndex, asks.LogTerm = c.candidacy.LogIndex, c.candidacy.LogTerm
 	}
 	switch r := s.voteRequests.last(RequestVoteRequest, candidate, term); {
-	case r == nil && max(c.timeoutTerm, c.term.Lo.N) >= term:
+	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil):
 		m.polled(s, &asks)
 	case r != nil && r.Has&logPlace != logPlace:
 		r.Message = asks
@@ -182,6 +186,9 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	if s.campaignsOn(a) {
 		if l, ok := m.exactLog(s); ok {
 			s.candidacy = Message{Term: term, LogIndex: l.End, LogTerm: m.lastTerm(l)}
+			if m.ofState {
+				s.noteOfferedLog(offered{term, l.End, m.lastTerm(l), m.by})
+			}
 		}
 	}
 	if !m.believes(ShowsReceives) {
@@ -194,7 +201,7 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	case a.Kind == Send:
 		s.owesAnswer = false
 	}
-	if candidate, voted := s.vote.one(); voted && candidate != Nil && m.Group.Implied&ImpliedVotes != 0 {
+	if candidate, voted := s.vote.one(); voted && candidate != Nil && s.hasStoredVote(term, candidate) && m.Group.Implied&ImpliedVotes != 0 {
 		if votes := m.answersIn(m.server(candidate), term); votes != nil {
 			votes.granted.Add(s.id)
 		}
@@ -206,7 +213,7 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 			}
 		}
 	}
-	if m.Group.Implied&ImpliedAcks != 0 {
+	if m.Group.Implied&ImpliedAcks != 0 && s.stored.Has&HasLastIndex == 0 {
 		if a.After.Has&HasTerm == 0 && a.Kind == Observe {
 			m.implyAck(s, a, m.leaderTerm)
 		}
@@ -247,7 +254,7 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 // keptUnlessSeen judges a restart that has kept all that it is proven to owe. If it has lost something else, it may have
 // acknowledged that in a message without a line.
 func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
-	if hasLost && m.impliesMessages() {
+	if hasLost && m.impliesMessages() && m.action.Stored == nil {
 		return Unknown
 	}
 	return Holds

@@ -45,7 +45,7 @@ func (m *Machine) commitsAsLeader(s *server) bool {
 // stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] knows the answer.
 func (m *Machine) keepsFormerCommit(s *server, a *Action) {
 	former, end := s.formerCommit, a.After.LastIndex
-	if end >= former.N || a.After.Has&HasLastIndex == 0 || m.Group.Shows&ShowsSends != 0 {
+	if end >= former.N || a.After.Has&HasLastIndex == 0 || m.Group.Shows&ShowsSends != 0 || a.Stored != nil {
 		return
 	}
 	s.formerCommit = Bound{}

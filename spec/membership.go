@@ -15,7 +15,7 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	changed = s.configs[1] != c.Config
 	if changed {
 		m.followsByStep(s, m.Group.ConfigOf(s.configs[1]), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
-		if m.Group.Profile.ConfigOnApply && m.givesUpJoint(s, c.Config) {
+		if m.Group.Profile.ConfigOnApply && (!m.ofState || s.leads()) && m.givesUpJoint(s, c.Config) {
 			m.assumes("joint-given-up")
 		}
 		m.leavesConfig(s)
@@ -114,7 +114,7 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly():
 		return true
 	case m.Group.Profile.ConfigOnApply:
-		return false // each has a line when it is applied
+		return m.ofState // otherwise each has a line when it is applied
 	}
 	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
 }

@@ -31,6 +31,7 @@ func (m *Machine) followVoters(s *server, a *Action) {
 		m.changeSuffrage(s, a.Suffrage)
 	}
 	switch e := &m.electorate; {
+	case m.logs(conventions.States) && (a.shows(HasConfig) || !m.ofState && s.configAt != 0): // its states show them
 	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change
 		s.configs = [2]ConfigID{e.before, e.now}
 	case e.now != 0:

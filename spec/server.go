@@ -90,6 +90,14 @@ type server struct {
 
 	leaderCommit leaderCommit // only where messages are implied
 
+	// Only in a recording of states.
+	stored           State // what its last state shows of its disk; zero if nothing
+	storedBy         Mark
+	lastVote         ballot    // the last one that a state has shown as stored
+	candidacies      []offered // the latest, oldest first
+	isJoining        bool      // it was started with other voters than the group, and has not shown those of its log since
+	hasAnsweredAhead bool      // a call has shown a vote or a copy that its last state lacks
+
 	// Only with [Group.Implied].
 	candidacy    Message // the term and the log of its last election in which that log was known
 	resignedTerm uint64  // the last term that it has led, and in which it was a follower afterwards
@@ -124,6 +132,7 @@ func (s *server) unbound() {
 	s.leaderships = nil
 	s.ownCopy = ownCopy{}
 	s.commitTerm = 0
+	s.stored = State{}
 }
 
 // becomes sets the role of s to one that a line shows.

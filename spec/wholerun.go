@@ -19,6 +19,9 @@ func (m *Machine) prepare(s *server, a *Action) {
 	case g.Complete && m.believes(ShowsSends|ShowsReceives):
 		m.joinsFirstElection(s, a)
 	}
+	if m.ofState {
+		m.prepareState(s, a)
+	}
 	m.followVoters(s, a)
 	if m.impliesMessages() {
 		m.followWrites(s, a)

@@ -1,9 +1,8 @@
 package native
 
 import (
-	"github.com/tidwall/gjson"
-
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -15,33 +14,22 @@ import (
 // reference machine then delivers the messages itself, so it knows of every receipt.
 const impliedRunFacts = spec.ShowsVote | spec.ShowsApply | spec.ShowsReceives | spec.ShowsRestart | spec.ShowsClientAcks
 
-func (h *header) impliesMessages() bool {
-	return h.stated.Holds(conventions.ImpliedMessages) || h.learned.Holds(conventions.ImpliedMessages)
-}
-
-// conventions reads an object such as {"impliedMessages":true,"writes":false}.
-func (d *decoder) conventions(key string, v gjson.Result) (all conventions.Value) {
-	d.object(key, v, func(name string, v gjson.Result) {
-		if c, ok := conventions.Named(name); ok {
-			all = all.Learning(c, d.truth(name, v))
-		} else {
-			d.unknown(name, conventions.Names())
-		}
-	})
-	return all
+func impliesMessages(h *header.Header) bool {
+	return h.Stated.Holds(conventions.ImpliedMessages) || h.Learned.Holds(conventions.ImpliedMessages)
 }
 
 // adopt adds the conventions of a header to those that the machine has learned from the lines.
-func (g *group) adopt(h *header) {
+func (g *group) adopt(h *header.Header) {
 	v := g.Conventions
-	for c, holds := range h.learned.Known() {
+	for c, holds := range h.Learned.Known() {
 		v = v.Learning(c, holds)
 	}
-	for c, holds := range h.stated.Known() {
+	for c, holds := range h.Stated.Known() {
 		v = v.Stating(c, holds)
 	}
 	g.Conventions = conventions.Value{} // the header has set the profile anew, so Adopt must not skip an equal value
 	g.Adopt(v)
+	g.OfStates = g.OfStates || v.Holds(conventions.States)
 }
 
 // conventions writes the conventions that the user has stated, or else the others. It writes nothing if there are none.

@@ -4,17 +4,17 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/internal/ownlog/fragment"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 type decoder struct {
 	groups  *spec.Groups
 	byName  map[string]*group
-	own     map[string]header // headers that name a group
-	common  header            // for every other group
+	headers *header.Book
 	reasons map[string]string // interned reasons of skip, damaged and unrecognised
 
 	member bool // the trace has a file for each server
@@ -25,11 +25,16 @@ type decoder struct {
 }
 
 func newDecoder(groups *spec.Groups) *decoder {
-	return &decoder{
-		groups: groups, byName: make(map[string]*group), own: make(map[string]header),
-		common: header{profile: Presets[defaultProfile], shows: lineFacts}, reasons: make(map[string]string),
-	}
+	return &decoder{groups: groups, byName: make(map[string]*group), headers: new(header.Book), reasons: make(map[string]string)}
 }
+
+// Input implements [header.Part].
+func (d *decoder) Input() header.Input {
+	return header.Input{Groups: d.groups, Headers: d.headers, IsMember: d.member}
+}
+
+// Join implements [header.Part].
+func (d *decoder) Join(in header.Input) { d.headers, d.member = in.Headers, in.IsMember }
 
 // Member implements [adapters.Member].
 func (d *decoder) Member(string) { d.member = true }
@@ -51,8 +56,8 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	l := &o.Fields
 	d.warning, d.bad, d.place = nil, "", ""
 	d.mistakes.Reset()
-	if l.header != nil {
-		d.declare(l.header, l.group, l.named)
+	if l.isHeader {
+		d.declare(jsonline.View(rec.Data))
 	}
 	if l.verdict == adapters.Checked && d.bad == "" {
 		d.choose(l.group)
@@ -108,6 +113,10 @@ func (d *decoder) action(l *line, a *spec.Action) {
 	a.Server, a.Peer = d.server("server", l.server), d.server("peer", l.peer)
 	d.state("before", &l.before, &a.Before)
 	d.state("after", &l.after, &a.After)
+	if l.stored.Has != 0 {
+		a.Stored = new(spec.State)
+		d.state("stored", &l.stored, a.Stored)
+	}
 	d.message(&l.message, a)
 	d.position(l, a)
 	a.Hash, a.HasHash = l.stateHash.hash(), l.stateHash.given

@@ -200,7 +200,7 @@ func TestSniff(t *testing.T) {
 		lines string
 		want  int
 	}{
-		{`{"tracecheck":1}`, 99},
+		{`{"tracecheck":1}`, 100},
 		{"started\n" + `{"action":"Timeout","server":"1"}`, 90},
 		{`{"action":"Send"}`, 0},
 		{`{"name":"Timeout"}`, 0},

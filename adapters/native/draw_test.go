@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -19,7 +20,7 @@ func drawGroups(t *rapid.T) *spec.Groups {
 	groups := &spec.Groups{}
 	titles := rapid.SliceOfNDistinct(rapid.SampledFrom([]string{"", "7", "shard/1"}), 1, 3, rapid.ID).Draw(t, "groups")
 	for _, title := range titles {
-		g := groups.Get(title, drawProfile(t), spec.Facts(rapid.Uint32Range(0, 1<<len(factNames)-1).Draw(t, "shows")))
+		g := groups.Get(title, drawProfile(t), spec.Facts(rapid.Uint32Range(0, 1<<len(header.FactNames)-1).Draw(t, "shows")))
 		for _, name := range rapid.Permutation(drawnNames).Draw(t, "names") {
 			g.Server([]byte(name))
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -60,7 +61,7 @@ func (e *Encoder) Unrecognised(why string) error { return e.note("unrecognised",
 func (e *Encoder) note(key, why string) error {
 	e.begin('{')
 	if e.lines == 0 {
-		e.number("tracecheck", version)
+		e.number("tracecheck", header.Version)
 	}
 	e.text(key, why)
 	return e.flush()
@@ -80,6 +81,9 @@ func (e *Encoder) Encode(a *spec.Action) error {
 	e.numberIf("seq", a.Seq)
 	e.state("before", g, &a.Before)
 	e.state("after", g, &a.After)
+	if a.Stored != nil {
+		e.state("stored", g, a.Stored)
+	}
 	inMessage := entriesInMessage(a)
 	if a.Message != (spec.Message{}) {
 		e.message(g, a, inMessage)
@@ -138,11 +142,11 @@ func (e *Encoder) header(g *spec.Group) {
 		return
 	}
 	e.headers[g.Index] = now
-	e.number("tracecheck", version)
+	e.number("tracecheck", header.Version)
 	e.profile(g.Profile)
 	e.key("shows")
 	e.begin('[')
-	for i, name := range factNames {
+	for i, name := range header.FactNames {
 		if g.Shows&(1<<i) != 0 {
 			e.comma()
 			e.value(name)

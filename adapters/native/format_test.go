@@ -13,6 +13,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -46,7 +47,7 @@ func TestExamples(t *testing.T) {
 			continue
 		}
 		note := strings.HasPrefix(line, `{"skip"`) || strings.HasPrefix(line, `{"damaged"`) || strings.HasPrefix(line, `{"unrecognised"`)
-		require.True(t, note || o.Why == whyHeader, "%s: %s", line, o.Why)
+		require.True(t, note || o.Why == header.Why, "%s: %s", line, o.Why)
 	}
 	for name := range steps {
 		require.True(t, shown[name], "the page has no example of %s", name)
@@ -57,7 +58,7 @@ func TestExamples(t *testing.T) {
 func TestPageNames(t *testing.T) {
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
-	all := append([]string{}, factNames...)
+	all := append([]string{}, header.FactNames...)
 	for name := range Presets {
 		all = append(all, name)
 	}

@@ -1,15 +1,13 @@
 package native
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -27,40 +25,22 @@ type group struct {
 	promisesGrow bool // the header promises every message, and leaves the rest to the lines; see [group.promiseSteps]
 }
 
-// header is what the header line of a group declares.
-type header struct {
-	profile spec.Profile
-	shows   spec.Facts
-	voters  string // as JSON; empty if there are none
-
-	complete bool // no line of the group is missing
-	decoded  bool // the lines were converted from another format, and not written by a recorder
-
-	wholeRun     bool // see [spec.Group.WholeRun]
-	listed       bool // shows is the header's own list, and not the default
-	everyMessage bool // every message has a line at both ends
-	voterLists   int  // how many headers have listed the voters
-
-	stated  conventions.Value // how the program logs
-	learned conventions.Value // what a reader has concluded about that so far; later lines may correct it
-}
-
 // messageFacts is what "everyMessage" promises. Without the configuration, majorities would not be checked.
 const messageFacts = spec.ShowsSends | spec.ShowsReceives | spec.ShowsPreVote | spec.ShowsConfig
 
 // promised returns the kinds of facts that a trace with this header shows completely from its first line on.
-func (h *header) promised() spec.Facts {
+func promised(h *header.Header) spec.Facts {
 	switch {
-	case h.impliesMessages() && h.wholeRun && !h.listed:
-		return h.shows | impliedRunFacts
-	case h.impliesMessages():
-		return h.shows
-	case h.wholeRun:
-		return h.shows | lineFacts | messageFacts
-	case !h.everyMessage:
-		return h.shows
-	case h.listed:
-		return h.shows | messageFacts
+	case impliesMessages(h) && h.WholeRun && !h.Listed:
+		return h.Shows | impliedRunFacts
+	case impliesMessages(h):
+		return h.Shows
+	case h.WholeRun:
+		return h.Shows | lineFacts | messageFacts
+	case !h.EveryMessage:
+		return h.Shows
+	case h.Listed:
+		return h.Shows | messageFacts
 	}
 	return messageFacts
 }
@@ -84,106 +64,57 @@ func (g *group) promiseSteps(a *spec.Action) {
 
 // Declared implements [adapters.Declaring].
 func (d *decoder) Declared() string {
-	describe := func(h header) string {
-		return fmt.Sprintf("%+v %x %s %t", h.profile, h.promised(), strings.Join(strings.Fields(h.voters), ""), h.complete)
+	describe := func(group string) string {
+		h := d.withFlags(d.headers.Of(group))
+		return fmt.Sprintf("%+v %x %s %t", h.Profile, promised(h), strings.Join(strings.Fields(h.Voters), ""), h.Complete)
 	}
-	text := describe(d.common)
-	for _, name := range slices.Sorted(maps.Keys(d.own)) {
-		text += fmt.Sprintf("\n%q %s", name, describe(d.own[name]))
+	text := describe("")
+	for _, name := range slices.Sorted(maps.Keys(d.headers.Own)) {
+		text += fmt.Sprintf("\n%q %s", name, describe(name))
 	}
 	return text
 }
 
-// declare reads a header. It applies to the named group, or else to all groups without their own header. Omitted keys
-// keep their values.
-func (d *decoder) declare(m *members, name string, named bool) {
-	if v := m[keyHeader]; d.number("tracecheck", v) != version {
-		d.wrong("tracecheck", v, "1, the version of the format that this program reads")
-	}
-	h := d.common
-	if own, ok := d.own[name]; ok && named {
-		h = own
-	}
-	if v, ok := m.get(keyProfile); ok {
-		h.profile = d.profile(v)
-	}
-	if v, ok := m.get(keyShows); ok {
-		h.shows = d.facts(v)
-		h.listed = true
-	}
-	if v, ok := m.get(keyEveryMessage); ok {
-		h.everyMessage = d.truth("everyMessage", v)
-	}
-	if v, ok := m.get(keyWholeRun); ok {
-		h.wholeRun = d.truth("wholeRun", v)
-	}
-	if v, ok := m.get(keyDecoded); ok {
-		h.decoded = d.truth("decoded", v)
-	}
-	if v, ok := m.get(keyConventions); ok {
-		h.stated = d.conventions("conventions", v)
-	}
-	if v, ok := m.get(keyLearned); ok {
-		h.learned = d.conventions("learned", v)
-	}
-	if v, ok := m.get(keyComplete); ok {
-		h.complete = d.truth("complete", v)
-	}
-	if v, ok := m.get(keyVoters); ok {
-		h.voters = strings.Clone(v.Raw)
-		h.voterLists++
-		d.group = newGroup(&spec.Groups{}, "", &h) // a throwaway group, to validate the voters
-		d.config("voters", v.Raw)
-		d.group = nil
+// declare takes a header. It applies to the group that it names, or else to all groups without their own header.
+func (d *decoder) declare(text string) {
+	l := d.headers.Read(text, lineKeys[:], &d.mistakes)
+	if d.bad = l.Bad; l.ListsVoters {
+		d.setVoters(newGroup(&spec.Groups{}, "", &l.Header), &l.Header) // a throwaway group, to validate the voters
 	}
 	if d.bad != "" {
 		return
 	}
-	if named {
-		d.own[strings.Clone(name)] = h
-		if g := d.byName[name]; g != nil {
-			d.redeclare(m, g, &h)
-		}
+	d.headers.Declare(l)
+	if l.HasGroup {
+		d.redeclare(l, d.byName[l.Group])
 		return
 	}
-	d.common = h
 	for name, g := range d.byName {
-		if _, ok := d.own[name]; !ok {
-			d.redeclare(m, g, &h)
+		if _, isOwn := d.headers.Own[name]; !isOwn {
+			d.redeclare(l, g)
 		}
 	}
 }
 
-// redeclare applies a header line to a group that has begun.
-func (d *decoder) redeclare(m *members, g *group, h *header) {
-	h = d.withFlags(*h)
-	g.WholeRun = h.wholeRun
-	g.Profile = h.profile
-	g.Shows = h.promised()
-	g.promisesGrow = h.everyMessage && !h.listed
-	g.Complete = h.complete || d.groups.Complete
+// redeclare applies a header line to a group, which is nil if it has not begun.
+func (d *decoder) redeclare(l *header.Line, g *group) {
+	if g == nil || g.Plain {
+		return
+	}
+	h := d.withFlags(l.Header)
+	g.WholeRun = h.WholeRun
+	g.Profile = h.Profile
+	g.Shows = promised(h)
+	g.promisesGrow = h.EveryMessage && !h.Listed
+	g.Complete = h.Complete || d.groups.Complete
 	g.Counted = g.Complete
 	g.adopt(h)
-	if m.hasAny(keyVoters) {
-		g.VoterLists = max(g.VoterLists, h.voterLists)
+	if l.ListsVoters {
+		g.VoterLists = max(g.VoterLists, h.VoterLists)
 		was := g.voters
 		d.setVoters(g, h)
 		g.Redeclared = g.Redeclared || was != 0 && g.voters != was
 	}
-}
-
-// facts reads "shows": the kinds of facts that the trace logs completely.
-func (d *decoder) facts(v gjson.Result) (shows spec.Facts) {
-	d.list("shows", v, func(v gjson.Result) {
-		for i, name := range factNames {
-			if v.Type == gjson.String && v.Str == name {
-				shows |= 1 << i
-				return
-			}
-		}
-		d.unknownWord("shows", v, factNames)
-	})
-	return shows
 }
 
 // choose selects the group of the current line, and creates it on first use.
@@ -195,25 +126,27 @@ func (d *decoder) choose(name string) {
 		return
 	}
 	name = strings.Clone(name)
-	h, ok := d.own[name]
-	if !ok {
-		h = d.common
-	}
-	h = *d.withFlags(h)
+	h := *d.withFlags(d.headers.Of(name))
 	d.group = newGroup(d.groups, name, &h)
 	d.group.Apart = d.member
 	d.byName[name] = d.group
 	d.setVoters(d.group, &h)
 }
 
-func newGroup(groups *spec.Groups, name string, h *header) *group {
-	g := &group{Group: groups.Get(name, h.profile, h.promised()), texts: make(map[string]spec.ConfigID)}
-	g.Recorded = !h.decoded && !h.impliesMessages()
-	g.WholeRun = h.wholeRun
-	g.RunsOn = g.Recorded && !g.WholeRun && !slices.Contains(driven, h.profile.Name)
-	g.VoterLists = max(g.VoterLists, h.voterLists)
-	g.promisesGrow = h.everyMessage && !h.listed
-	g.Complete = g.Complete || h.complete
+func newGroup(groups *spec.Groups, name string, h *header.Header) *group {
+	g := &group{Group: groups.Get(name, h.Profile, promised(h)), texts: make(map[string]spec.ConfigID)}
+	if g.Plain { // states or events have begun it, so its messages stay implied
+		return g
+	}
+	if g.Recording.HasCalls && !g.Recorded {
+		g.Shows = promised(h)
+	}
+	g.Recorded = !h.Decoded && !impliesMessages(h)
+	g.WholeRun = h.WholeRun
+	g.RunsOn = g.Recorded && !g.WholeRun && !slices.Contains(driven, h.Profile.Name)
+	g.VoterLists = max(g.VoterLists, h.VoterLists)
+	g.promisesGrow = h.EveryMessage && !h.Listed
+	g.Complete = g.Complete || h.Complete
 	g.adopt(h)
 	return g
 }
@@ -229,13 +162,13 @@ func (d *decoder) count(a *spec.Action) {
 }
 
 // setVoters gives a group the voters of its header.
-func (d *decoder) setVoters(g *group, h *header) {
-	if h.voters == "" {
+func (d *decoder) setVoters(g *group, h *header.Header) {
+	if h.Voters == "" {
 		return
 	}
 	current := d.group
 	d.group = g
-	g.voters = d.config("voters", h.voters)
+	g.voters = d.config("voters", h.Voters)
 	g.Voters = g.voters
 	g.reconfigured = false
 	d.group = current
@@ -278,14 +211,17 @@ func (g *group) showsOtherVoters(a *spec.Action) bool {
 }
 
 // withFlags adds to a header what the user has declared on the command line.
-func (d *decoder) withFlags(h header) *header {
-	if d.groups.WholeRun && !h.wholeRun {
-		h.wholeRun, h.listed = true, false // its list was made for a part of a run
+func (d *decoder) withFlags(h header.Header) *header.Header {
+	if !h.Listed && h.Shows == 0 {
+		h.Shows = lineFacts
 	}
-	h.complete = h.complete || h.wholeRun
-	if h.voters == "" && d.groups.Voters != nil {
-		list, _ := json.Marshal(d.groups.Voters) // strings cannot fail
-		h.voters, h.voterLists = string(list), 1
+	if d.groups.WholeRun && !h.WholeRun {
+		h.WholeRun, h.Listed = true, false // its list was made for a part of a run
+	}
+	h.Complete = h.Complete || h.WholeRun
+	if h.Voters == "" && d.groups.Voters != nil {
+		h.SetVoters(d.groups.Voters)
+		h.VoterLists = 1
 	}
 	return &h
 }

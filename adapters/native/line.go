@@ -6,7 +6,9 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
+	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -46,6 +48,7 @@ const (
 	keyLikely
 	keyQuestions
 	keyHashedApart
+	keyStored
 	numKeys
 )
 
@@ -53,15 +56,14 @@ const (
 var lineKeys = [numKeys]string{
 	"action", "server", "peer", "before", "after", "message", "index", "term", "entry", "entries", "stateHash",
 	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
-	"read", "everyMessage", "keptDisk", "decoded", "wholeRun", "conventions", "learned", "likely", "questions", "hashedApart",
+	"read", "everyMessage", "keptDisk", "decoded", "wholeRun", "conventions", "learned", "likely", "questions", "hashedApart", "stored",
 }
 
 // Why a line is not an action.
 const (
 	whyNoObject      = "not a JSON object"
 	whyNoJSON        = "not valid JSON"
-	whyHeader        = "header"
-	whyNoAction      = "no action"
+	whyNoAction      = names.WhyNoAction
 	whyUnknownAction = "unknown action"
 )
 
@@ -79,11 +81,10 @@ func (m *members) hasAny(keys ...int) bool {
 type line struct {
 	verdict  adapters.Verdict // Checked if it is an action
 	ownWhy   bool             // the line gives the reason itself
-	named    bool             // it names its group
-	why      string           // why it is not an action
+	isHeader bool
+	why      string // why it is not an action
 	group    string
-	header   *members // nil unless it is a header
-	problems *values  // nil if nothing is wrong with it
+	problems *values // nil if nothing is wrong with it
 
 	kind              spec.Kind
 	suffrage          spec.Suffrage
@@ -95,6 +96,7 @@ type line struct {
 	seq, index, term  uint64
 	server, peer      string
 	before, after     state
+	stored            state
 	message           message
 	entry, entries    string // JSON
 	likely, questions string // JSON
@@ -115,12 +117,13 @@ func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 	m := new(members)
 	r.collect(object, m)
 	if v, ok := m.get(keyGroup); ok {
-		l.named = true
 		r.groupName(v, &l.group)
 	}
 	switch {
 	case m.hasAny(keyHeader) && r.bad == "":
-		l.header = new(*m) // a copy, so that m stays on the stack
+		l.isHeader = true
+		r.mistakes.Reset() // the reader of the header reports the unknown keys
+	case !m.hasAny(keyAction) && names.IsState(object): // its further keys are its own
 	case m.hasAny(keyProfile, keyShows, keyVoters, keyComplete):
 		r.fail("profile, shows, voters or complete", `in a header, a line with "tracecheck":1`)
 	default:
@@ -174,7 +177,7 @@ func (r *reader) classify(m *members, l *line) {
 			r.fail("a line", `both an action and one of skip, damaged and unrecognised`)
 		}
 	case !acts && m.hasAny(keyHeader):
-		l.verdict, l.why = adapters.Ignored, whyHeader
+		l.verdict, l.why = adapters.Ignored, header.Why
 	case !acts:
 		// Other JSON lines of the program are not mistakes in the trace.
 		if l.verdict, l.why = adapters.Unrecognised, whyNoAction; !m.looksLikeStep() {
@@ -239,6 +242,8 @@ func (r *reader) action(m *members, l *line) {
 			r.state(key, v, &l.before)
 		case keyAfter:
 			r.state(key, v, &l.after)
+		case keyStored:
+			r.state(key, v, &l.stored)
 		case keyMessage:
 			r.message(v, &l.message)
 		case keyEntry:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -36,9 +37,6 @@ func meantAction(name string) string {
 // countsFromOne is the hint for logs that are indexed from 0.
 const countsFromOne = "an index: the first entry has index 1, and an empty log ends at 0, so add 1 to every index"
 
-// loggerKeys are what structured loggers add to every line. They say nothing about Raft.
-var loggerKeys = []string{"level", "severity", "ts", "timestamp", "@timestamp", "msg", "caller", "logger", "stacktrace", "hostname", "pid"}
-
 var (
 	actionNames = slices.Sorted(maps.Keys(steps))
 	roleNames   = []string{spec.Follower.String(), spec.PreCandidate.String(), spec.Candidate.String(), spec.Leader.String()}
@@ -49,14 +47,6 @@ func typeNames() (names []string) {
 		names = append(names, t.String())
 	}
 	return names
-}
-
-func profileKeys() []string {
-	keys := []string{"name", "bootstrapTerm"}
-	for _, k := range spec.ProfileKeys {
-		keys = append(keys, k.Name)
-	}
-	return keys
 }
 
 // fail makes the line damaged; the first reason counts.
@@ -110,7 +100,7 @@ func (m *members) looksLikeStep() bool {
 // unknownAtTop records an unknown top-level key. It may belong in a nested object.
 func (vs *values) unknownAtTop(key string) {
 	switch {
-	case slices.Contains(loggerKeys, key):
+	case slices.Contains(header.LoggerKeys, key):
 	case slices.Contains(stateKeys, key):
 		vs.mistakes.UnknownKey("", key, `it belongs in "before" or "after"`, nil)
 	case slices.Contains(everyMessage, key) && key != "type" && key != "id":

@@ -1,13 +1,6 @@
 package native
 
-import (
-	"strings"
-
-	"github.com/tracecheck/tracecheck/spec"
-)
-
-// version is the version of the format, the value of "tracecheck" in a header.
-const version = 1
+import "github.com/tracecheck/tracecheck/spec"
 
 // step is what the name of an action stands for.
 type step struct {
@@ -40,15 +33,6 @@ var steps = func() map[string]step {
 		all[spec.ActionName(spec.Receive, t)] = step{spec.Receive, t}
 	}
 	return all
-}()
-
-// factNames are the values of "shows", such as "sent-messages". factNames[i] is bit i of [spec.Facts].
-var factNames = func() []string {
-	names := make([]string, len(spec.FactNames))
-	for i, words := range spec.FactNames {
-		names[i] = strings.ReplaceAll(words, " ", "-")
-	}
-	return names
 }()
 
 // flagNames are the values of "flags".

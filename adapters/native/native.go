@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -49,7 +49,7 @@ func sniff(lines [][]byte) int {
 			continue
 		}
 		if gjson.GetBytes(line, "tracecheck").Exists() {
-			return 99 // a trace of calls has the same header
+			return 100
 		}
 		action := gjson.GetBytes(line, "action").String()
 		if _, ok := steps[action]; ok {

@@ -3,6 +3,7 @@ package rpc
 import (
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -124,7 +125,7 @@ func (l *memberLists) namesVoters(v gjson.Result) bool {
 		if v.IsArray() {
 			key = item
 		}
-		id := l.voter(serverName(key))
+		id := l.voter(header.ServerName(key))
 		if id == spec.Nil {
 			return false
 		}

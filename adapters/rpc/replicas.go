@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -43,12 +44,12 @@ func (d *decoder) configured(l *line, a *spec.Action) (verdict adapters.Verdict,
 	}
 	var config spec.Config
 	for _, list := range lists {
-		names, want := readServers(list)
-		if want != "" || !list.Exists() {
+		names, ok := header.Servers(list)
+		if !ok || !list.Exists() {
 			d.mistakes.WrongValue("", "config", l.config.Raw, `an object such as {"index":7,"term":2,"voters":[["a","b","c"]]}`)
 			return adapters.Damaged, whyBadValue
 		}
-		if voters := setOf(d.group, names); len(names) > 0 && !slices.Contains(config.Quorums, voters) {
+		if voters := header.SetOf(d.group, names); len(names) > 0 && !slices.Contains(config.Quorums, voters) {
 			config.Quorums = append(config.Quorums, voters)
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -21,22 +22,19 @@ The keys of the request and the reply are those of Figure 2, in any spelling. Fu
 what each server applies, and which voters it counts. See tracecheck help recorders.`,
 	Shows: spec.ShowsSends,
 	Sniff: sniff,
-	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },
+	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups, headers: new(header.Book)} },
 }
 
 // Assuming returns the adapter for another reading of a trace. Each of the keys is one of [spec.Guess.Others].
 func Assuming(keys ...string) *adapters.Adapter {
 	a := Adapter
 	a.New = func(groups *spec.Groups) adapters.Decoder {
-		d := &decoder{groups: groups}
+		d := &decoder{groups: groups, headers: new(header.Book)}
 		d.readNamings(gjson.Parse("{" + strings.Join(keys, ",") + "}"))
 		return d
 	}
 	return &a
 }
-
-// profile is that of a trace whose header names none.
-var profile = spec.Profile{Name: "raft", SelfVoteOnTimeout: true, SendsAfterStepDown: true}
 
 // sniff looks for a line with a receiver and a request, for a header that names keys, or for the start of a Maelstrom run.
 func sniff(lines [][]byte) int {

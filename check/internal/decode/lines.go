@@ -13,6 +13,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/asked"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
+	"github.com/tracecheck/tracecheck/internal/ownlog/recording"
 	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/spec"
@@ -60,7 +62,7 @@ type Decoder struct {
 // The other arguments say whose log it is, in case the lines do not. server is empty unless it is one of several. name is
 // that of the log, and head its first lines; both may be empty.
 func New(c *Choice, groups *spec.Groups, server, name string, head [][]byte) Decoder {
-	inner := c.New(groups)
+	inner := recording.Around(c.New(groups))
 	if d, ok := inner.(adapters.Introduced); ok && (name != "" || head != nil) {
 		d.Introduce(name, head)
 	}
@@ -86,6 +88,7 @@ func (l *Decoder) Save() (inner adapters.Decoder, last []byte, times *Times) {
 
 // Resume returns the decoder that goes on from what [Decoder.Save] has returned.
 func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decoder {
+	inner = recording.Around(inner)
 	l := Decoder{Inner: inner, last: last, times: times, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
 	l.readsTests = c.OwnLog
 	l.skimmed, _ = inner.(adapters.Skimmed)
@@ -152,6 +155,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		return out
 	}
 	out = l.Inner.Decode(rec, a)
+	if out.Why == header.Why {
+		out = l.handOver(rec, a, out)
+	}
 	l.aside = out.Verdict == adapters.Ignored
 	l.tally.see(out.Verdict, rec.Ref)
 	if same {
@@ -175,6 +181,16 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	l.checkLine(rec, a, &out)
 	return out
+}
+
+// handOver gives our header, and all that follows it, to the reader of our own format, unless that has read it already.
+func (l *Decoder) handOver(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
+	reader := recording.Around(l.Inner)
+	if reader == l.Inner {
+		return out
+	}
+	l.Inner, l.objects = reader, nil
+	return reader.Decode(rec, a)
 }
 
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,

@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/ownlog/recording"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -70,6 +71,6 @@ func NewStream(src *ingest.Source, file string, a *Choice, groups *spec.Groups) 
 	}
 	l := New(a, groups, "", file, head)
 	l.Joined = a.Printed
-	src.ReadAhead(a.Ahead)
+	src.ReadAhead(recording.Ahead(a.Adapter))
 	return inClockOrder(&Stream{Source: src, Decoder: l}, a.clock)
 }

@@ -159,7 +159,7 @@ func (d *Driver) Run() error {
 	}()
 	var a spec.Action
 	for {
-		out, ok := d.trace.Next(&rec, &a)
+		out, ok := d.trace.next(&rec, &a)
 		if !ok || d.pastLimit || d.Checker.Undecided() {
 			break
 		}
@@ -266,12 +266,15 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out *adapters.Outcome)
 	case adapters.Unrecognised:
 		l.Unrecognised += lines
 		d.count("unrecognised", out.Why, rec)
+		if len(out.Mistakes) > 0 {
+			d.lose(a)
+		}
 		d.noteForStory(rec, a)
 	case adapters.Damaged:
 		// The line may have changed any server, so all states are unknown until they are shown again.
 		l.Damaged++
 		d.count("damaged", out.Why, rec)
-		d.Checker.Gap()
+		d.lose(a)
 		if out.Warn == nil {
 			return nil
 		}

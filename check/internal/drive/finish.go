@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/internal/ownlog/recording"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -23,6 +26,7 @@ func (d *Driver) Finish() error {
 	}
 	d.Checker.Logs = d.countLogs()
 	r.Summary = d.Checker.Finish()
+	d.nameAdapter()
 	d.coverTimes()
 	r.Cluster, r.Servers, r.Command = d.trace.clusterName(), d.trace.servers(), d.command
 	r.Needs = needs(d.trace.adapter.Adapter)
@@ -59,6 +63,14 @@ func (d *Driver) Finish() error {
 		verdict.Conclude(r, d.parts...)
 	}
 	return nil
+}
+
+// nameAdapter names our own format by the lines that it has had, unless the user has asked for an adapter.
+func (d *Driver) nameAdapter() {
+	if d.trace.adapter.Adapter == &native.Adapter && strings.HasPrefix(d.Report.How, "detected") {
+		a := recording.AdapterOf(d.trace.Groups)
+		d.Report.Adapter, d.Report.Log = a.Name, a.Log
+	}
 }
 
 // coverTimes adds to the summary which clocks of several logs were not compared, and which times the logs do not cover.

@@ -23,6 +23,9 @@ func (d *Driver) doubtKeys(f *replay.Finding) {
 	if !d.readsOnce || !isViolation || int(f.Group) >= len(d.trace.Groups.List) {
 		return
 	}
+	if isOfState := d.trace.Groups.List[f.Group].OfStates && f.Line == nil; isOfState {
+		return
+	}
 	var keys []string
 	for _, guess := range d.trace.Groups.List[f.Group].Guesses {
 		keys = append(keys, guess.Ours)

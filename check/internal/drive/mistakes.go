@@ -8,11 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// mistakes reports the mistakes in a line. An unknown action counts as a missing line.
+// mistakes reports the mistakes in a line.
 func (d *Driver) mistakes(rec *ingest.Record, out *adapters.Outcome) error {
-	if len(out.Mistakes) > 0 && out.Verdict == adapters.Unrecognised {
-		d.Checker.Gap()
-	}
 	for i := range out.Mistakes {
 		m := &out.Mistakes[i]
 		f := d.Checker.Mistake(m.Rule, rec.Ref, m.About, m.Text)
@@ -60,4 +57,11 @@ func (d *Driver) atEnd() error {
 		}
 	}
 	return nil
+}
+
+// lose counts a line that was not understood as missing. If it is a call between states, the next call says so, and no state is lost.
+func (d *Driver) lose(a *spec.Action) {
+	if _, isCall := a.Own.(*spec.Call); !isCall {
+		d.Checker.Gap()
+	}
 }

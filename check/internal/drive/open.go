@@ -50,7 +50,7 @@ func openLogs(found *find.Trace, title string, stdin io.Reader, given *decode.Ch
 	case found.Disks != nil:
 		return openDisks(found.Disks, title, given)
 	case found.Servers != nil:
-		return openCluster(found.Servers, title, given)
+		return openCluster(found.Servers, title, given, &spec.Groups{})
 	case found.Path == "-":
 		src, err := ingest.NewReader(stdin, "<stdin>", 0)
 		if err != nil {
@@ -86,8 +86,8 @@ func openDisks(disks []*metadatalog.Folder, title string, given *decode.Choice) 
 }
 
 // openCluster opens the finished logs of several servers as one trace.
-func openCluster(servers []*roster.Server, title string, given *decode.Choice) (*Trace, error) {
-	adapter, groups := cmp.Or(given, servers[0].Adapter()), &spec.Groups{}
+func openCluster(servers []*roster.Server, title string, given *decode.Choice, groups *spec.Groups) (*Trace, error) {
+	adapter := cmp.Or(given, servers[0].Adapter())
 	merged, err := merge.Open(servers, adapter, groups)
 	if err != nil {
 		return nil, err

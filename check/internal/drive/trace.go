@@ -22,6 +22,9 @@ type Trace struct {
 	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
 	data    *kafka.Data // checked after the lines; may be nil
 
+	calls      decode.Input // read after Input; nil unless the calls of the run have their own files
+	readsCalls bool
+
 	cluster *roster.Cluster // as which its logs were sorted; may be nil
 
 	unnamedDisks bool // it has several metadata logs of Kafka, and neither an id nor the user says that they are one cluster
@@ -46,14 +49,21 @@ func (t *Trace) Place(ref spec.Ref) (at report.Position) {
 	if kafka.Holds(ref) && t.data != nil {
 		at = t.data.Place(ref)
 	} else {
-		at = t.Input.Place(ref)
+		in, ref := t.inputOf(ref)
+		at = in.Place(ref)
 	}
 	at.Source = t.userNames().In(at.Source)
 	return at
 }
 
 // Err returns the read error that ended the input early, or nil.
-func (t Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.Err(), t.err)) }
+func (t Trace) Err() error {
+	err := errors.Join(t.Input.Err(), t.err)
+	if t.calls != nil {
+		err = errors.Join(err, t.calls.Err())
+	}
+	return t.userNames().InError(err)
+}
 
 // Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
 func (t Trace) Flaws() []spec.Breach { return append(t.Input.Flaws(), t.notCompared()...) }

@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/ownlog/recording"
 	"github.com/tracecheck/tracecheck/order"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -225,7 +226,7 @@ func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
 	if amongOthers != "" {
 		m.sendScout()
 	}
-	m.parse = a.Ahead
+	m.parse = recording.Ahead(a.Adapter)
 	m.readAhead()
 	return nil
 }

@@ -21,6 +21,10 @@ func (m *member) sendScout() {
 		return
 	}
 	if c := m.merge; c.ordered == c.groups {
+		// All logs must be ordered in the same groups, so the first one decides.
+		if r, mayDecline := d.(interface{ NeedsScout() bool }); mayDecline && (m != c.members[0] || !r.NeedsScout()) {
+			return
+		}
 		c.ordered = &spec.Groups{}
 	}
 	m.scout = d.Scout(m.merge.ordered)

@@ -114,7 +114,7 @@ func (s *Server) readAll() (more bool) {
 // Adapter returns the adapter that reads the logs.
 func (s *Server) Adapter() *decode.Choice { return s.Logs[0].Adapter }
 
-func (s *Server) system() string { return s.Adapter().Name }
+func (s *Server) system() string { return cmp.Or(s.sum.way, s.Adapter().Name) }
 
 // path stands for the server in messages.
 func (s *Server) path() string { return s.Logs[0].Path }

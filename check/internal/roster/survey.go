@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/ownlog/recording"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -21,6 +22,7 @@ type survey struct {
 	peers      map[string]bool // those of them that Raft's own lines have, as in a vote or in replication
 	ties       []spec.Names    // see [spec.Groups.Ties]
 	declared   string          // the cluster as the header declares it; see [adapters.Declaring]
+	way        string          // the adapter that a report would name for lines in our own format; otherwise empty
 	program    string          // see [adapters.Shared]; empty if the lines do not show it
 	first      ingest.Stamp    // of the first log line that has a time; zero if none has
 	last       int64           // the latest time of a log line, in ns
@@ -117,6 +119,9 @@ func (s *survey) see(rec *ingest.Record) {
 	}
 	if d, ok := s.decoder.Inner.(adapters.Declaring); ok && s.declared == "" {
 		s.declared = d.Declared()
+	}
+	if _, isOurs := s.decoder.Inner.(*recording.Reader); isOurs {
+		s.way = recording.AdapterOf(&spec.Groups{List: s.groups.List[:1]}).Name
 	}
 	if d, ok := s.decoder.Inner.(adapters.Shared); ok && s.program == "" {
 		s.program = d.Program()
@@ -262,7 +267,7 @@ func (s *survey) absorb(other *survey) {
 		s.noteContact(name, c)
 	}
 	s.ties = append(s.ties, other.ties...)
-	s.program = cmp.Or(s.program, other.program)
+	s.program, s.way = cmp.Or(s.program, other.program), cmp.Or(s.way, other.way)
 	s.steps += other.steps
 	s.stepsDated = s.stepsDated || other.stepsDated
 	s.hosts = s.hosts || other.hosts

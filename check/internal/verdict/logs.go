@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/judge"
+	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -117,8 +118,8 @@ func omissions(r *report.Report, readErr error) (left assume.Omissions) {
 	if slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }) {
 		left.Add(assume.Unchecked, "some lines are known to be missing")
 	}
-	if slices.ContainsFunc(r.Lines.Reasons, IsForOtherWay) {
-		left = append(left, otherWayUnchecked)
+	if slices.ContainsFunc(r.Lines.Reasons, func(why report.Reason) bool { return slices.Contains(oldnames.SetAside, why.Name) }) {
+		left.Add(assume.Unchecked, "an earlier release has checked only the states or only the calls of the first lines; check the finished file")
 	}
 	if r.FewSteps() {
 		left.Add(assume.Unchecked, "most lines are no steps of the specification")

@@ -40,7 +40,11 @@ func (s surface) declaration(o types.Object) string {
 	case *types.Var:
 		return "var " + s.text(o.Type())
 	case *types.TypeName:
-		return "type " + s.text(o.Type())
+		text := s.text(o.Type())
+		if alias, is := o.Type().(*types.Alias); is { // one that only passes its parameters on is the generic type itself
+			text = strings.TrimSuffix(text, list(alias.TypeParams().TypeParams(), func(p *types.TypeParam) string { return s.text(p) }))
+		}
+		return "type " + text
 	}
 	return s.text(o.Type())
 }

@@ -42,14 +42,16 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                                               // internal/ownlog/names
-	"fragment":    {"ingest"},                                                       // internal/ownlog/fragment
-	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},              // internal/ownlog/plain, the adapter for plain JSON
+	"names":       {"ingest", "spec"},                        // internal/ownlog/names
+	"fragment":    {"ingest"},                                // internal/ownlog/fragment
+	"header":      {"names", "oldnames", "adapters", "spec"}, // internal/ownlog/header
+	"recording":   {"header", "fragment", "names", "plain", "adapters", "adapters/*", "ingest", "spec"},
+	"plain":       {"header", "fragment", "names", "adapters", "ingest", "spec"},    // internal/ownlog/plain, the adapter for plain JSON
 	"startover":   {"spec"},                                                         // internal/ownlog/startover
 	"envelope":    {},                                                               // internal/ownlog/envelope
 	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // internal/ownlog/rows
 	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // internal/ownlog/draft
-	"adapters/*":  {"envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
+	"adapters/*":  {"header", "envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen
 	"recordjson":  {"spec"}, // internal/recordjson
@@ -68,7 +70,7 @@ var may = map[string][]string{
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
 	"report":      {"stall", "huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
-	"check":       {"plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
+	"check":       {"header", "recording", "oldnames", "plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
@@ -98,7 +100,7 @@ var may = map[string][]string{
 	"cmd/source":  {"systems", "cmd/ask", "check", "ingest"},
 	"cmd/metrics": {"health", "check", "report", "story", "ingest", "adapters", "spec", "oldnames"},
 	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},
-	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
+	"cmd/saved":   {"recording", "cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
 	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "oldnames"},
 
 	"cmd/drafting":     {"skipped", "draft", "plain", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
@@ -234,6 +236,9 @@ func room(dir string) string {
 	}
 	if name, is := strings.CutPrefix(dir, "story/internal/"); is {
 		return "story/" + name
+	}
+	if dir == "internal/jsonline" {
+		return "adapters"
 	}
 	if top == "internal" {
 		below = strings.TrimPrefix(below, "ownlog/")

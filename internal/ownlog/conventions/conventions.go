@@ -45,6 +45,8 @@ const (
 	EndsFromZero
 	CommitsFromZero
 	DummyEntry
+	States
+	CommitQuorum
 	count
 )
 
@@ -79,6 +81,8 @@ var table = [count]struct{ name, means string }{
 	EndsFromZero:      {"endsFromZero", "an empty log ends at -1"},
 	CommitsFromZero:   {"commitsFromZero", "the commit index is -1 until an entry is committed"},
 	DummyEntry:        {"dummyEntry", "the length of a log includes a dummy entry"},
+	States:            {"states", "a line with a role and a term is the state of its server after a step"},
+	CommitQuorum:      {"commitQuorum", "a commit needs another number of copies than a majority"},
 }
 
 // String returns the name that a mapping or a header uses.

@@ -6,14 +6,10 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// An author may record both the states of the servers and their calls into one file. Each has its own adapter, which sets the lines
-// of the other aside. This file tells the two apart.
+// An author may record both the states of the servers and their calls into one file. This file tells the two apart.
 
-// The reasons for which an adapter sets a line aside. A report that still has one of them does not pass.
-const (
-	WhyCall  = "a call, in a trace of states"
-	WhyState = "a state, in a trace of calls"
-)
+// WhyNoAction is the reason for which the reader of actions leaves a line to the others.
+const WhyNoAction = "no action"
 
 // RequestKeys are the keys under which the line of a call has its request.
 var RequestKeys = []string{"request", "args", "req", "message", "body"}
@@ -29,9 +25,9 @@ func IsOfCalls(line gjson.Result) bool {
 			isAdded = isAdded || !v.IsBool()
 		case "applied", "config":
 			isAdded = isAdded || v.IsObject()
-		case "event":
+		case "event", "role":
 			isEvent = true
-		case "action":
+		case "action", "tracecheck":
 			return false
 		default:
 			hasRequest = hasRequest || v.IsObject() && slices.Contains(RequestKeys, simple)
@@ -61,21 +57,4 @@ func IsState(line gjson.Result) bool {
 		}
 	}
 	return hasVariables(line)
-}
-
-// Restarted returns the server of a state that is marked as the first after a restart. It does not exist for any other state.
-func Restarted(state gjson.Result) (server gjson.Result) {
-	restarts := false
-	for name, v := range state.ForEach {
-		switch KeyOf(name.Str) {
-		case Action:
-			restarts = EventOf(v.Str).Step == Restart
-		case Server:
-			server = v
-		}
-	}
-	if !restarts {
-		return gjson.Result{}
-	}
-	return server
 }

@@ -1,16 +1,18 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 	"github.com/tracecheck/tracecheck/internal/ownlog/fragment"
+	"github.com/tracecheck/tracecheck/internal/ownlog/header"
 	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -25,14 +27,13 @@ type decoder struct {
 	clusters map[string]*cluster
 	runs     int      // how many have ended
 	voters   []string // as a line has listed them; nil if none has
-	wholeRun bool     // a header says so
+	wholeRun bool     // a line says so
 	complete bool     // likewise
-	strict   bool     // the trace has our header for KRaft, so an unknown key is a mistake
 	member   bool     // this file is the log of one server, and the others have files of their own
 	joint    *decoder // reads the lines of all those files; nil if this decoder reads its lines itself
 
-	writers     writers
-	besideCalls bool // the trace may have calls between its states; see calls.go
+	writers writers
+	headers *header.Book // nil unless it reads the events of a trace in our own format; see part.go
 
 	uses     map[string]*use // by the title of an event
 	counter  counter
@@ -86,7 +87,7 @@ func (d *decoder) readTick() {
 
 // The outcomes of a line without a step.
 var (
-	header        = adapters.Outcome{Verdict: adapters.Ignored, Why: "header"}
+	declaration   = adapters.Outcome{Verdict: adapters.Ignored, Why: header.Why}
 	noStep        = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a step of a server"}
 	withoutIndex  = adapters.Outcome{Verdict: adapters.Ignored, Why: "a step without its index"}
 	notOfRaft     = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
@@ -146,13 +147,17 @@ func (d *decoder) line() adapters.Outcome {
 	l := d.l
 	d.dropCounter()
 	if l.header != "" {
+		if gjson.Get(l.header, "tracecheck").Exists() { // package recording takes over
+			d.headers = cmp.Or(d.headers, new(header.Book))
+			if own := d.headers.Read(l.header, nil, &d.mistakes); own.Bad == "" {
+				d.headers.Declare(own)
+			}
+			return declaration
+		}
 		d.declare(gjson.Parse(l.header))
 		if d.listVoters(""); l.title == "" {
-			return header
+			return declaration
 		}
-	}
-	if out, isAside := d.setsCallAside(); isAside {
-		return out
 	}
 	if l.event.Step == names.Ignore && l.isStated() {
 		return noStep
@@ -174,7 +179,7 @@ func (d *decoder) event(name string) adapters.Outcome {
 		return noStep
 	case step == names.Begin, step == names.Restart && name == "" && !l.hasTerm():
 		d.beginRun(name)
-		return header
+		return declaration
 	case step == names.Ignore, l.down && step.Topic() != names.OfProcess:
 		return noStep
 	case name == "":
@@ -191,7 +196,7 @@ func (d *decoder) steps(name string) adapters.Outcome {
 	if d.askRivalServer(name) {
 		return notUnderstood
 	}
-	if l.event.Step.Topic() == names.OfProcess && d.voters == nil {
+	if l.event.Step.Topic() == names.OfProcess && d.voters == nil && d.headerOf("").Voters == "" {
 		d.listVoters(name)
 	}
 	if !d.turnTo(name) {

@@ -32,7 +32,9 @@ func (d *decoder) decodeJointly(rec *ingest.Record, a *spec.Action) adapters.Out
 	j := d.joint
 	d.groups.Shared = j // a saved state lacks it
 	j.writers, j.counter, j.tick = d.writers, d.counter, d.tick
+	j.headers = d.headers
 	out := j.Decode(rec, a)
+	d.headers = j.headers
 	d.writers, d.counter, d.tick = j.writers, j.counter, j.tick
 	return out
 }

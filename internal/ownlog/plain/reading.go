@@ -60,7 +60,10 @@ func (d *decoder) noteReading() {
 
 // refuseUnread reports the unknown keys of a line, if the trace has our header. Only the state of a Raft may have further ones.
 func (d *decoder) refuseUnread() {
-	if isEvent := d.l.title != "" && !d.l.isState(); !d.strict && !(d.besideCalls && isEvent) {
+	if d.headers == nil || d.headers.Lines == 0 {
+		return
+	}
+	if isEvent := d.l.title != "" && !d.l.isState(); !isEvent && !d.headers.Common.IsKRaft {
 		return
 	}
 	for _, path := range d.l.unread {

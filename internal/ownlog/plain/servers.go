@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
 	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/internal/ownlog/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,25 +30,15 @@ var unmapped = sync.OnceValue(Mapping{}.format)
 
 // sniff looks for a step of Raft with its term, or for the state of a server.
 func sniff(lines [][]byte) (score int) {
-	hasHeader := false
 	for _, text := range lines {
 		if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || !jsonline.IsValid(text) {
 			continue
 		}
 		object := gjson.ParseBytes(text)
-		isHeader := object.Get("tracecheck").Exists()
-		switch {
-		case isHeader && namesKRaft(object):
-			return areEvents
-		case isHeader:
-			hasHeader = true
-		case isNative(object), hasHeader && object.Get("action").Exists():
+		if object.Get("tracecheck").Exists() || isNative(object) {
 			return 0
-		case !hasHeader:
-			score = max(score, scoreOf(object))
-		case !names.IsOfCalls(object) && scoreOf(object) > 0: // the header is also that of the native format and of RPCs
-			score = areEvents
 		}
+		score = max(score, scoreOf(object))
 	}
 	return score
 }
@@ -62,11 +52,6 @@ func MayBeEvents(lines [][]byte) bool {
 	}
 	isStep := func(text []byte) bool { return d.isStep(string(text)) }
 	return !slices.ContainsFunc(lines, isOurs) && slices.ContainsFunc(lines, isStep)
-}
-
-// namesKRaft reports whether a header announces Kafka's words.
-func namesKRaft(header gjson.Result) bool {
-	return header.Get("profile").Str == "kraft" || header.Get("profile.name").Str == "kraft"
 }
 
 func scoreOf(object gjson.Result) (score int) {

@@ -32,7 +32,7 @@ func (w *Checker) adoptsTermAlone(reply *spec.Message) {
 		return
 	}
 	request, led := w.requestOf(reply), w.server(reply.To).led
-	if request != nil && request.uniqueID && !w.group.Apart {
+	if request != nil && request.uniqueID && !w.isApart() {
 		w.adoptsTerm(request, reply)
 		return
 	}

@@ -13,7 +13,7 @@ func (w *Checker) Call(a *spec.Action, c *spec.Call) {
 	w.deliveries = w.deliveries || c.ShowsDelivery
 	w.unread.seeLine(c)
 	if c.GuessedKind {
-		w.noteGuess()
+		w.noteGuess(&c.Request)
 	}
 	w.impliesYes = w.impliesYes || c.ImpliedResult
 	w.noteRelayedCommit(&c.Reply)
@@ -244,6 +244,7 @@ func (w *Checker) answersLeader(asked *sent, reply *spec.Message) {
 	w.mayAcknowledge(t, request.To, most, knewCommitted, read)
 	accepted := reply.Success && !w.at.arrivesLate && w.inTermOf(request, reply, StaleRequestRefused)
 	if accepted && endKnown && request.Has&spec.MsgEntries != 0 {
+		w.accepts(t, request.To, least, request.Entries == 0)
 		w.acceptsLate(t, request.To, least)
 		w.promises(reply, t.number, asked.at)
 	}
@@ -343,6 +344,7 @@ func (w *Checker) reply(m *spec.Message, counts, binds bool) {
 			w.promises(m, t.number, 0)
 		}
 		if binds && acknowledges && toLeader {
+			w.accepts(t, m.From, match, false)
 			w.acceptsLate(t, m.From, match)
 			w.acknowledges(t, m.From, match)
 		}

@@ -46,7 +46,7 @@ func (w *Checker) decidable(t *term, leader spec.ID) (index int64) {
 	if len(w.server(leader).configs) == 0 {
 		voters = w.electorateOf([]usedConfig{{id: w.voters}})
 	}
-	repliesMayFollow := w.group.Apart && !w.wholeCalls
+	repliesMayFollow := w.isApart() && !w.wholeCalls
 	if voters == nil || repliesMayFollow || voters.Quorum(spec.SetOf(leader)) {
 		return everything
 	}

@@ -78,6 +78,10 @@ func (w *Checker) settle(due func(*claim) bool) {
 }
 
 func (w *Checker) judge(c *claim) {
+	if w.lost && c.line <= w.wholeLines { // a caller writes its line before it acts on the reply
+		w.lost = false
+		defer func() { w.lost = true }()
+	}
 	switch c.kind {
 	case campaigned:
 		w.offersOwnLog(c)

@@ -279,7 +279,7 @@ func (w *Checker) committedByMajority(c *claim) {
 	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
 	copies := k.holders(k.index)
 	before, rose := w.risesFrom(t, k)
-	isAnsweredLate := k.sent != nil && !w.group.Apart
+	isAnsweredLate := k.sent != nil && !w.isApart()
 	switch {
 	case voters != nil && voters.Quorum(k.read) && isAnsweredLate: // the line of the reply may be late, or the commit early
 		w.countCommit(spec.Unknown)

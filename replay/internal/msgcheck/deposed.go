@@ -42,7 +42,7 @@ func (w *Checker) reportDeposed(t *term, at *sourceLine, what, why string) *Find
 func (w *Checker) reportSuccessorsEntry(t *term, e entry) {
 	successor := w.find(e.term)
 	f := w.reportDeposed(t, &w.at, sprintf("entry %s", e), "its successor wrote that entry")
-	knowsArrivals := w.deliveries && !w.group.Apart && !w.lost && !w.wholeCalls
+	knowsArrivals := w.deliveries && !w.isApart() && !w.lost && !w.wholeCalls
 	if knowsArrivals && !w.mayHaveReceived(t.leader, e, &term{number: w.MaxTerm}) {
 		f.Rule, f.ByAbsence = spec.EntryOrigin, true
 		f.Message = sprintf("server %s sent entry %s in a request of term %d; no leader had brought it that entry, so it wrote the entry itself after it had stepped down",

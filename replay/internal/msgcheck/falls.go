@@ -48,7 +48,7 @@ func (w *Checker) noteStale(request *spec.Message) {
 // each server, those are not known.
 func (w *Checker) noteReport(reply *spec.Message) {
 	t := w.find(reply.Term)
-	isInOrder := !w.group.Apart && !w.at.arrivesLate
+	isInOrder := !w.isApart() && !w.at.arrivesLate
 	isToLeader := t != nil && t.leader == reply.To
 	if !isInOrder || !isToLeader || reply.Type != spec.AppendEntriesResponse {
 		return

@@ -13,7 +13,10 @@ import (
 const maxGuessed = 1 << 20
 
 // noteGuess records that the type of the current line's request is a guess.
-func (w *Checker) noteGuess() {
+func (w *Checker) noteGuess(m *spec.Message) {
+	if t := w.find(m.Term); t != nil && t.leader != m.From { // it may as well be a reply, which counts towards a majority
+		t.mayHideReplies = true
+	}
 	if w.guessed == nil {
 		w.guessed = make(map[spec.Ref]bool)
 	}
@@ -26,7 +29,9 @@ func (w *Checker) noteGuess() {
 func (w *Checker) doubtKinds(found []Finding) {
 	isGuessed := func(e spec.Evidence) bool { return w.guessed[e.Ref] }
 	for i, f := range found {
-		if w.guessed[f.Ref] || slices.ContainsFunc(f.Why, isGuessed) || len(w.guessed) == maxGuessed {
+		t := w.find(f.Term)
+		mayLackReply := f.ByAbsence && t != nil && t.mayHideReplies
+		if mayLackReply || w.guessed[f.Ref] || slices.ContainsFunc(f.Why, isGuessed) || len(w.guessed) == maxGuessed {
 			found[i].Unless = `a message is not the request that its name or its keys suggest; name its kind in the header, ` +
 				`as in "kinds":{"AppendEntriesResponse":"stored","other":"status"}, or on its line, as in "call":"Heartbeat"`
 		}

@@ -66,7 +66,7 @@ func (w *Checker) awaitReply(request *sent) {
 	p := &w.pairs
 	e := exchange{request.From, request.To, request.ID, aboutVotes(&request.Message)}
 	kept := *request
-	if t := w.find(request.Term); t != nil && !w.group.Apart {
+	if t := w.find(request.Term); t != nil && !w.isApart() {
 		kept.acknowledged = max(t.part(request.To).holds, 0)
 	}
 	if len(p.recent) == maxPairs || p.recent == nil {
@@ -131,9 +131,9 @@ func (w *Checker) pairReply(m *spec.Message, logEnd int64) {
 		w.reply(m, true, false)
 	case request != nil && hasTermOf(request, m):
 		w.pair(request, *m, logEnd)
-	case request != nil && !w.group.Apart: // in a file for each server, another request with that id may still come
+	case request != nil && !w.isApart(): // in a file for each server, another request with that id may still come
 		w.pairAcrossTerms(request, m, logEnd)
-	case known && request == nil, p.recent == nil && !w.group.Apart: // several requests have that id, or none has any
+	case known && request == nil, p.recent == nil && !w.isApart(): // several requests have that id, or none has any
 		w.replyAlone(m)
 	default:
 		r := &loneReply{Message: *m, logEnd: logEnd, at: w.at, line: w.lines}
@@ -197,7 +197,7 @@ func (w *Checker) pairLeftOver(r *loneReply) {
 	switch request := w.requestOf(&r.Message); {
 	case request == nil:
 		w.replyAlone(&r.Message)
-	case request.uniqueID && w.group.Apart:
+	case request.uniqueID && w.isApart():
 		w.pair(request, r.Message, r.logEnd)
 	case r.Term < request.Term: // its own request may be older than the trace
 		w.pairWithEither(request, &r.Message, r.logEnd)
@@ -213,7 +213,7 @@ func (w *Checker) replyAlone(m *spec.Message) {
 		w.term(m.Term).countGrant(m.From, m.To)
 	}
 	_, sharesIDWithPreVote := w.pairs.openPreVotes[exchangeOfReply(m)]
-	mayAnswerPreVote := sharesIDWithPreVote && w.group.Apart // in one file, the order of the lines has settled that
+	mayAnswerPreVote := sharesIDWithPreVote && w.isApart() // in one file, the order of the lines has settled that
 	w.reply(m, true, !w.at.arrivesLate && !mayAnswerPreVote)
 }
 

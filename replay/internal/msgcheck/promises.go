@@ -54,7 +54,7 @@ func (w *Checker) server(id spec.ID) *server {
 func (w *Checker) Restart(a *spec.Action) {
 	s := w.server(a.Server)
 	s.outdated = outdatedReply{}
-	if !w.group.Apart {
+	if !w.isApart() {
 		s.restarts = append(s.restarts, a.Ref)
 		s.restartedAt, s.promiseBeforeRestart, s.heldBeforeRestart = a.Ref, s.promise, w.heldLast(a.Server)
 		s.termSinceRestart, s.heldAtPreVote = 0, nil
@@ -83,7 +83,7 @@ func (w *Checker) hasRestarts() bool {
 // orRestart returns words, the part of a help text that blames a restart between two lines, or "" if the trace rules that restart out.
 // A trace can do so if it shows other restarts, or if the test's own network has written it.
 func (w *Checker) orRestart(id spec.ID, after, before spec.Ref, words string) string {
-	showsRestarts := !w.group.Apart && (w.deliveries || w.hasRestarts())
+	showsRestarts := !w.isApart() && (w.deliveries || w.hasRestarts())
 	if showsRestarts && w.lastRestartIn(id, after, before) == 0 {
 		return ""
 	}
@@ -100,7 +100,7 @@ func (w *Checker) isOneProcess(id spec.ID, a, b spec.Ref) bool {
 	}
 	// For a server that asks before it stores, the verdict would rest on the exact place of a restart among such late lines.
 	showsRestarts := recordsWhenSent || w.hasRestarts() && !w.group.Profile.AsksBeforeVoting
-	isWhole := w.promised() && !w.lost && !w.group.Apart
+	isWhole := w.promised() && !w.lost && !w.isApart()
 	return showsRestarts && isWhole && w.lastRestartIn(id, after, before) == 0
 }
 
@@ -114,7 +114,7 @@ func (w *Checker) heldLast(id spec.ID) knownEntry {
 
 // promises takes a reply that binds its sender to a term. askedAt is the line of its request, or 0.
 func (w *Checker) promises(reply *spec.Message, term uint64, askedAt spec.Ref) {
-	if w.group.Apart {
+	if w.isApart() {
 		return
 	}
 	s := w.server(reply.From)
@@ -137,7 +137,7 @@ func (w *Checker) promises(reply *spec.Message, term uint64, askedAt spec.Ref) {
 // campaigns takes a request for votes or pre-votes that comes from a running server. reply may have no type.
 func (w *Checker) campaigns(request *sent, reply *spec.Message) {
 	s, whole := w.server(request.From), reply.Type != spec.NoMessage && request.at == w.at.ref
-	if w.group.Apart || request.at < s.restartedAt {
+	if w.isApart() || request.at < s.restartedAt {
 		return
 	}
 	promised, isPreVote := s.promiseBeforeRestart, request.Type == spec.PreVoteRequest

@@ -56,7 +56,7 @@ func (w *Checker) believed(t *term, follower spec.ID, index int64, whole bool) i
 	}
 	limit := w.asCounted(max(r.end, p.snapshot, w.committedUpTo(t)))
 	if index > limit && index > r.named && !w.at.undelivered {
-		r.named, r.namedAt, r.waits = index, w.at.ref, whole || w.group.Apart
+		r.named, r.namedAt, r.waits = index, w.at.ref, whole || w.isApart()
 	}
 	return min(index, limit)
 }

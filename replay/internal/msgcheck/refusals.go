@@ -93,7 +93,7 @@ func (w *Checker) commitNeeding(t *term, request *sent) int64 {
 	others := with(w.followersWith(t, commit), t.leader)
 	others.Remove(request.To)
 	// In a file for each server, the acknowledgements of the others may still come.
-	unordered := w.group.Apart && request.at != w.at.ref
+	unordered := w.isApart() && request.at != w.at.ref
 	if unordered || voters.Quorum(others) || t.part(request.To).holds < commit || w.leadersEntry(t, commit).term != t.number {
 		return none
 	}

@@ -42,7 +42,7 @@ func (w *Checker) noteLowCommit(request *spec.Message, whole bool) {
 	}
 	commit, sort := w.counting.committed(int64(request.Commit)), sortOf(request)
 	p := t.part(request.To)
-	knowsReplies := whole || w.wholeCalls || !w.group.Apart
+	knowsReplies := whole || w.wholeCalls || !w.isApart()
 	if knowsReplies && commit > max(w.credit(p).index, p.snapshot, p.reach.named, w.counting.empty()) {
 		w.uncapped[sort] = true
 	}

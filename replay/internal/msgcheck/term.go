@@ -23,6 +23,8 @@ type term struct {
 	lowCommits [numSorts]lowCommit
 	relayed    int64 // the highest commit index in a reply of this term; 0 if none had one
 	outOfRange bool  // a request with an impossible position is reported
+
+	mayHideReplies bool // a message of a guessed kind has come from another server than its leader
 }
 
 // none is below every index.
@@ -101,7 +103,7 @@ func (w *Checker) term(number uint64) *term {
 	if len(w.terms) == maxTerms {
 		w.judgeClaims(0)
 		w.terms = slices.Delete(w.terms, 0, maxTerms/2)
-		w.lost = true // a late message of a forgotten term would lack all support
+		w.lost, w.wholeLines = true, 0 // a late message of a forgotten term would lack all support
 	}
 	t := &term{number: number, committed: none}
 	w.terms = slices.Insert(w.terms, w.below(number), t)

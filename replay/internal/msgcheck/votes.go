@@ -112,6 +112,7 @@ func (t *term) countGrant(voter, candidate spec.ID) {
 
 // votes takes a vote, and checks that it is the voter's only one in the term.
 func (w *Checker) votes(t *term, voter, candidate spec.ID, o offer) {
+	w.agrees(Agreement{From: voter, To: candidate, Term: t.number, IsVote: true})
 	if asker := t.part(candidate); asker.lostOffer.known {
 		asker.regranted.Add(voter)
 	}
@@ -153,7 +154,7 @@ func (w *Checker) secondVote(t *term, voter, candidate spec.ID, at *sourceLine, 
 
 // explainVoteForLeader gives another cause for a second vote, if it went to a server that was leading the term already.
 func (w *Checker) explainVoteForLeader(f *Finding, t *term, candidate spec.ID) {
-	if t.leader != candidate || t.ledAt > f.Ref || w.group.Apart {
+	if t.leader != candidate || t.ledAt > f.Ref || w.isApart() {
 		return
 	}
 	f.Help = sprintf("the vote went to %s, which had already won, so it elected nobody. The voter may set votedFor to the leader "+

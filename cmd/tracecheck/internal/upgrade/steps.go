@@ -104,6 +104,14 @@ var Steps = []freeze.Step{
 	// What a pass has checked follows from the rules.
 	freeze.Drop("internal/conventions.Row", "Shows"),
 	{Do: func(n *freeze.Node) { n.Type = TypeAfter93d79f12(n.Type) }},
+
+	// Our header has one reader.
+	exported("adapters/native.header", "profile", "shows", "voters", "complete", "decoded", "wholeRun", "listed", "everyMessage", "voterLists", "stated", "learned"),
+	{Type: "adapters/rpc.header", Do: headerOfCalls},
+	{Type: "adapters/native.decoder", Do: bookOfDecoder},
+	{Type: "adapters/rpc.decoder", Do: bookOfDecoder},
+	{Type: "internal/ownlog/plain.decoder", Do: bookOfEvents},
+	freeze.Drop("internal/ownlog/plain.decoder", "strict", "besideCalls"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.

@@ -1,4 +1,4 @@
-// Package jsonline reads JSON objects fast, by learning what they look like. Users are not meant to call it.
+// Package jsonline reads JSON objects fast, by learning what they look like.
 //
 // A program writes the same few kinds of line over and over. Only some values change. So an
 // adapter writes one plain function that reads an object into a struct, and takes the values

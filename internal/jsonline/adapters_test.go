@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -29,7 +29,7 @@ var jsonAdapters = []string{"etcd-raft", "native", "ccf", "hashicorp-wrapped", "
 
 // examples returns the JSON lines of an adapter's samples and conversations.
 func examples(t testing.TB, adapter string) (lines []string) {
-	folder := "../" + strings.ReplaceAll(adapter, "-", "")
+	folder := "../../adapters/" + strings.ReplaceAll(adapter, "-", "")
 	for _, pattern := range []string{"../../samples/" + adapter + "/*/*.*", folder + "/testdata/*.txt", folder + "/testdata/*/*.txt"} {
 		paths, err := filepath.Glob(pattern)
 		require.NoError(t, err)

@@ -1,0 +1,85 @@
+package spec
+
+import "cmp"
+
+// A state shows the configuration in use beside the log, so the one can be checked against the other. It need not follow from the
+// server's last configuration by one step, since a snapshot or a batch of entries may skip several.
+
+// proposesInState checks the configuration entries that leader s has appended since its last state.
+func (m *Machine) proposesInState(s *server, a *Action) {
+	var changes []Entry
+	for _, e := range a.Entries {
+		if e.Kind == Configuration && s.logs.n == 1 && e.Index > s.logs.of[0].End && e.Term == a.After.CurrentTerm {
+			changes = append(changes, e)
+		}
+	}
+	if changes == nil {
+		return
+	}
+	s.configs[1] = s.configs[0] // a win on this line has taken the new one already
+	m.proposesConfig(s, &Action{Entries: changes})
+	for i := range changes {
+		m.configWritten(s, &changes[i])
+	}
+}
+
+// usesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
+// one up to some index between those that s has applied and committed.
+func (m *Machine) usesConfigOfLog(s *server, c *State) {
+	if s.lastLine == 0 || m.by.kind() == Restart && c.SnapshotIndex == 0 {
+		s.isJoining = !m.sameVoters(c.Config, m.Group.Voters) && (s.lastLine == 0 || s.isJoining || c.LastIndex == 0)
+	}
+	if m.firstConfig.config == 0 && c.Role == Leader && m.Elections == 1 && m.Group.WholeRun {
+		m.firstConfig = founding{config: cmp.Or(s.configs[0], c.Config), by: m.by}
+	}
+	l, one := s.logs.one()
+	if len(m.changes) == 0 || !one || !l.whole() || c.Has&HasLastIndex == 0 {
+		return
+	}
+	applied, committed := l.End, l.End
+	if m.Group.Profile.ConfigOnApply {
+		applied = max(c.AppliedIndex, c.SnapshotIndex)
+		committed = max(applied, s.commit.Lo.N, s.formerCommit.N, s.commitBeforeRestart)
+	}
+	due, truth := m.configBetween(l.Base, applied, committed, c.Config)
+	s.isJoining = s.isJoining && truth != Holds
+	// A newcomer may keep the voters with which it was started, until it has caught up.
+	if b := m.breaks(configFromLog, s, truth.unless(s.isJoining && c.SnapshotIndex <= m.bootstrapEnd)); b != nil {
+		m.reportStaleConfig(b, c, due)
+	}
+}
+
+// configBetween reports whether a log has a configuration at some index from first to last. If not, it returns the one at first.
+func (m *Machine) configBetween(log Tip, first, last uint64, c ConfigID) (due configEntry, truth Truth) {
+	untold := m.lastUntold(log)
+	entry, all := m.lastConfigAfter(log, untold, func(e *configEntry) bool {
+		mayBeTurnedDown := m.Group.Profile.ConfigOnApply && !m.trail(e.config).used
+		return e.tip.Index <= last && m.sameVoters(e.config, c) || e.tip.Index <= first && !mayBeTurnedDown
+	})
+	isPastBootstrap := untold <= m.bootstrapEnd && first >= m.bootstrapEnd
+	switch {
+	case entry != nil:
+		due = *entry
+	case all && isPastBootstrap && m.firstConfig.config != 0 && m.Group.ConfigOf(c).hasVoters():
+		due = configEntry{config: m.firstConfig.config, ref: m.firstConfig.by.Ref, by: m.firstConfig.by.server()}
+	default:
+		return due, Unknown
+	}
+	return due, Is(m.sameVoters(due.config, c))
+}
+
+func (m *Machine) reportStaleConfig(b *Breach, c *State, due configEntry) {
+	used, right := m.configText(m.Group.ConfigOf(c.Config)), m.configText(m.Group.ConfigOf(due.config))
+	where := "in its log"
+	b.Help = `if a configuration counts only once it is applied, write "profile":{"configOnApply":true} into the header`
+	if m.Group.Profile.ConfigOnApply {
+		where, b.Help = "that it has applied", ""
+	}
+	b.Message = sprintf("server %s uses configuration %s; the last one %s is %s, at %s", m.Name(b.Server), used, where, right, m.TipText(due.tip))
+	if due.tip.Index == 0 {
+		b.Message = sprintf("server %s uses configuration %s; the group began with %s, and no entry %s changes that", m.Name(b.Server), used, right, where)
+	}
+	m.Because(b, due.ref, due.by, "shows configuration "+right)
+	b.Allowed = "configuration " + right
+	m.finish(b, "uses configuration "+used, FieldConfig, FieldLastIndex)
+}

@@ -1,0 +1,174 @@
+package spec
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+)
+
+// A recording of states has one action for each step of a server, which shows all its variables afterwards. Its messages are implied;
+// see implied.go. This file has what follows because the state is whole. stored.go adds its disk, and stateconfig.go its voters.
+
+// isState reports whether an action is such a state.
+func (m *Machine) isState(a *Action) bool {
+	const stepsOfStates = 1<<Observe | 1<<Restart | 1<<Timeout | 1<<BecomeLeader
+	const shown = HasTerm | HasRole
+	return m.logs(conventions.States) && stepsOfStates&(1<<a.Kind) != 0 && a.After.Has&shown == shown
+}
+
+// ofWholeRun are the promises of a recording of states that a lost line withdraws.
+const ofWholeRun = ShowsVote | ShowsApply | ShowsReceives | ShowsRestart
+
+// prepareState runs before anything is implied for the state of s.
+func (m *Machine) prepareState(s *server, a *Action) {
+	s.hasAnsweredAhead = false
+	if m.Group.Profile.BootstrapTerm != 0 && m.Group.WholeRun {
+		m.bootstraps(s, a)
+	}
+	if a.Kind == Restart {
+		m.keepsStored(s, &a.After)
+	}
+	if s.stored = (State{}); a.Stored != nil {
+		m.store(s, a.Stored)
+	}
+}
+
+// bootstraps gives s the first entries of its log, which no leader has written.
+func (m *Machine) bootstraps(s *server, a *Action) {
+	c, highest := &a.After, m.Group.Profile.BootstrapTerm
+	isFirst := s.lastLine == 0
+	if isFirst && m.believes(ShowsReceives) {
+		m.startsEmpty(s)
+		s.term.upTo(highest, m.by)
+	}
+	isEmpty := s.logs.n == 1 && s.logs.of[0].End == 0
+	mayBootstrap := isFirst || isEmpty && m.leader == Nil && c.Role != Leader
+	if !mayBootstrap || c.LastIndex == 0 || c.LastTerm > highest {
+		return
+	}
+	last := m.rootBootstrap(a)
+	s.logs.set(Log{Base: last, End: c.LastIndex}, m.by)
+	m.mayBeOnDisk(s)
+	m.bootstrapEnd = max(m.bootstrapEnd, c.LastIndex)
+	s.commit.upTo(c.LastIndex, m.by)
+	m.MaxCommit = max(m.MaxCommit, min(c.SnapshotIndex, c.LastIndex))
+	m.assumes("bootstrap")
+}
+
+// rootBootstrap adds the bootstrapped log on a line to the lineage, and returns its last entry if that has a term. What the line
+// does not show is taken to be of the first term that it does.
+func (m *Machine) rootBootstrap(a *Action) (last Tip) {
+	c := &a.After
+	shown := slices.Concat([]Entry{{Index: c.SnapshotIndex, Term: c.SnapshotTerm}}, a.Entries, []Entry{{Index: c.LastIndex, Term: c.LastTerm}})
+	for _, e := range shown {
+		if e.Term == 0 || e.Index <= last.Index {
+			continue
+		}
+		if m.Lineage.Find(e.Term) == 0 {
+			m.extend(last, e.Term)
+		}
+		last = m.saw(e.Index, e.Term)
+	}
+	return last
+}
+
+// stepOfState replays what the change of the role shows, and a leader's new configurations.
+func (m *Machine) stepOfState(s *server, a *Action) {
+	c := &a.After
+	switch {
+	case a.Kind == Timeout && c.VotedFor != Nil && c.VotedFor != s.id && m.Group.Profile.SelfVoteOnTimeout:
+		m.reportCandidateForOther(s, c)
+	case a.Kind == BecomeLeader:
+		m.gatherVotes(s, c.CurrentTerm)
+		fallthrough
+	case a.Kind != Observe:
+		m.step(s, a)
+	}
+	if c.Role == Leader && s.leadsTerm(c.CurrentTerm) {
+		m.countsOwnDisk(s)
+		m.proposesInState(s, a)
+	}
+}
+
+func (m *Machine) reportCandidateForOther(s *server, c *State) {
+	if b := m.broken(VoteKept, s); b != nil {
+		b.Message = sprintf("server %s shows role Candidate in term %d, and its vote is for %s; a candidate votes for itself",
+			m.Name(s.id), c.CurrentTerm, m.Name(c.VotedFor))
+		b.Allowed = sprintf("role Follower with a vote for %s, or role Candidate with its own vote", m.Name(c.VotedFor))
+		m.finish(b, "is a candidate with a vote for "+m.Name(c.VotedFor), FieldRole, FieldVote)
+	}
+}
+
+// reportCandidateWithEntry reports a candidate whose log ends in its own term.
+func (m *Machine) reportCandidateWithEntry(s *server, c *State) {
+	if b := m.broken(StepDownOnAppend, s); b != nil {
+		b.Message = sprintf("server %s shows role Candidate in term %d, and its log ends at %s; that term has a leader already",
+			m.Name(s.id), c.CurrentTerm, c.Last())
+		b.Allowed = sprintf("role Follower, or role Candidate in term %d", c.CurrentTerm+1)
+		b.Help = "a server becomes candidate and raises its term in one step, and a candidate that hears its leader becomes follower"
+		m.BecauseLeader(b, c.CurrentTerm)
+		m.finish(b, "is a candidate with an entry of its term", FieldRole, FieldTerm, FieldLastIndex)
+	}
+}
+
+// finishState checks the entries and the hash of a state whose variables have been claimed.
+func (m *Machine) finishState(s *server, a *Action) {
+	c := &a.After
+	var previous Entry
+	for i := range a.Entries {
+		e := &a.Entries[i]
+		m.entryAllowed(s, e, previous.Term)
+		if b := m.breaks(Contiguous, s, Is(i == 0 || e.Index == previous.Index+1)); b != nil {
+			b.Message = sprintf("the log of server %s has entry %d right after entry %d", m.Name(s.id), e.Index, previous.Index)
+			m.finish(b, sprintf("shows entry %d", e.Index), FieldLastIndex)
+		}
+		previous = *e
+	}
+	if a.Stored == nil { // a vote that is shown counts as stored. The entries beside it need not be
+		m.storesVote(s, c)
+	} else {
+		m.finishDisk(s)
+	}
+	if a.HasHash && c.AppliedIndex > 0 {
+		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: c.AppliedIndex, Hash: a.Hash})
+	}
+}
+
+// maxCandidacies is for how many of its elections the log of a candidate is remembered.
+const maxCandidacies = 8
+
+// noteOfferedLog remembers the log with which s campaigns. If a crash has let it stand twice in a term, a vote may be for either log.
+func (s *server) noteOfferedLog(o offered) {
+	if known := s.offeredIn(o.term); known == nil {
+		s.candidacies = append(s.candidacies[max(0, len(s.candidacies)+1-maxCandidacies):], o)
+	} else if o.outranks(known.lastIndex, known.lastTerm) {
+		*known = o
+	}
+}
+
+// offeredIn returns the log with which s has campaigned in a term, or nil.
+func (s *server) offeredIn(term uint64) *offered {
+	if at := slices.IndexFunc(s.candidacies, func(o offered) bool { return o.term == term }); at >= 0 {
+		return &s.candidacies[at]
+	}
+	return nil
+}
+
+// countsReply lets a vote or an acknowledgement that a call shows count towards a majority, since the state of its sender may be
+// written just after it. If that server shows its disk, only that counts.
+func (m *Machine) countsReply(reply *Message) {
+	from := m.server(reply.From)
+	if from.stored.Has != 0 {
+		return
+	}
+	got := m.answersIn(m.server(reply.To), reply.Term)
+	if got == nil {
+		return
+	}
+	if reply.Type == RequestVoteResponse {
+		from.hasAnsweredAhead = got.granted.AddNew(from.id) || from.hasAnsweredAhead
+		return
+	}
+	from.hasAnsweredAhead = from.hasAnsweredAhead || reply.Match > from.logs.of[0].End || reply.Match > got.matchOf(from.id).Hi.N
+	got.matchOf(from.id).upTo(reply.Match, m.by)
+}
