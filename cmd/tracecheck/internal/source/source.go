@@ -79,11 +79,11 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 		case kind == noAddress:
 			err = l.addPath(ctx, arg, s)
 		case kind == topicAddress:
-			err = l.addTopic(ctx, arg, len(args) == 1, s.Note)
+			err = withHostHint(l.addTopic(ctx, arg, len(args) == 1, s.Note))
 		case kind == membersAddress:
 			err = l.addMembers(ctx, arg, s)
 		default:
-			err = l.addCluster(ctx, arg, s)
+			err = withHostHint(l.addCluster(ctx, arg, s))
 		}
 		if err != nil {
 			return l, err

@@ -17,7 +17,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// The stores here come from the libraries that read them. `make test-kafka` logs in to a real broker with those of keytool.
+// The stores here come from Go libraries. `make test-kafka` logs in to a real broker with those of keytool.
 
 const storePassword, keyPassword = "hunter2-störe", "hunter2-key"
 
@@ -53,7 +53,7 @@ func jksOf(t testing.TB, authority, client *identity) []byte {
 		require.NoError(t, store.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{PrivateKey: key, CertificateChain: chain}, []byte(keyPassword)))
 	}
 	var file bytes.Buffer
-	require.NoError(t, store.Store(&file, latin1(storePassword)))
+	require.NoError(t, store.Store(&file, []byte("hunter2-st\xf6re")))
 	return file.Bytes()
 }
 
@@ -81,7 +81,7 @@ func TestJavaStores(t *testing.T) {
 		trusts + "trust.jks" + has + "keys.jks\nssl.key.password=" + keyPassword,
 		trusts + "keys.jks" + has + "keys.p12",
 		trusts + "trust.p12" + has + "keys.p12\nssl.truststore.type=PKCS12\nssl.keystore.type=PKCS12",
-		trusts + "keys.p12" + has + "keys.p12\nssl.truststore.type=JKS",
+		trusts + "trust.p12" + has + "keys.p12\nssl.truststore.type=JKS",
 		"\nssl.truststore.location=trust.jks" + has + "keys.p12",
 	} {
 		a, err := accessBy(t, "security.protocol=SSL"+text)

@@ -57,6 +57,16 @@ func acceptAnyHost(c *tls.Config) {
 	}
 }
 
+// withHostHint adds the way around a certificate that has only a common name, which Java takes for the host and Go does not.
+func withHostHint(err error) error {
+	var mismatch x509.HostnameError
+	if !errors.As(err, &mismatch) || len(mismatch.Certificate.DNSNames)+len(mismatch.Certificate.IPAddresses) > 0 {
+		return err
+	}
+	return fmt.Errorf("%w; the certificate has no subject alternative name. Issue one that has, or set ssl.endpoint.identification.algorithm= "+
+		"in the properties, which accepts any host with a trusted certificate", err)
+}
+
 func (p properties) isPEM(store string) bool { return strings.EqualFold(p[store+".type"], "PEM") }
 
 // pem returns the value of a key, or what the file or folder holds that it names.
