@@ -34,6 +34,7 @@ type fake struct {
 	batches  []byte
 	peers    []*fake // that it lists as the controllers 1, 2 and so on; nil as before Kafka 3.7
 	isBroker bool
+	holds    bool               // it never answers DescribeQuorum, nor what follows on that connection
 	denies   bool               // the user may not describe the quorum
 	replicas []int32            // that have fetched
 	onFetch  func(offset int64) // may be nil
@@ -79,6 +80,10 @@ func (f *fake) serve(c net.Conn) {
 			rest = rest[1:] // no tags
 		}
 		if err := request.ReadFrom(rest); err != nil {
+			return
+		}
+		if f.holds && key == kmsg.DescribeQuorum.Int16() {
+			_, _ = io.Copy(io.Discard, c) // until the client gives up
 			return
 		}
 		answer := f.answer(request)

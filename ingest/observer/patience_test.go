@@ -46,3 +46,20 @@ func TestALeaderIsWaitedForHalfAMinute(t *testing.T) {
 	require.False(t, copies(33*time.Second, false))
 	require.True(t, copies(5*time.Minute, true))
 }
+
+func TestABrokerWithoutAQuorumShowsItsPartitions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &fake{isBroker: true, holds: true}
+		f.serves(metadataOf([]int32{3}, map[string][]partitionState{"clicks": {{Leader: -1, Replicas: []int32{1, 2}, ISR: []int32{2}}}}))
+		q, err := Connect([]string{"127.0.0.1:9092"}, kgo.Dialer(func(context.Context, string, string) (net.Conn, error) {
+			client, server := net.Pipe()
+			go f.serve(server)
+			return client, nil
+		}))
+		require.NoError(t, err)
+		defer q.Close()
+		require.Len(t, surveyed(t, q), 2)
+		require.Empty(t, surveyed(t, q), "the next round has the same answer")
+		require.Contains(t, q.survey.text, "clicks")
+	})
+}

@@ -41,6 +41,7 @@ type Quorum struct {
 type controller struct {
 	address string
 	client  *kgo.Client
+	options []kgo.Opt
 	named   bool  // by the user
 	id      int32 // -1 if it is unknown
 
@@ -77,14 +78,26 @@ func (q *Quorum) add(address string) (*controller, error) {
 	if at := slices.IndexFunc(q.controllers, func(c *controller) bool { return c.address == address }); at >= 0 {
 		return q.controllers[at], nil
 	}
-	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(address), kgo.ClientID("tracecheck"),
-		kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MetadataMaxAge(time.Hour)}, q.options...)...)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", address, err)
+	c := &controller{address: address, options: q.options, id: -1, err: errors.New("it was not asked")}
+	if err := c.connect(); err != nil {
+		return nil, err
 	}
-	c := &controller{address: address, client: client, id: -1, err: errors.New("it was not asked")}
 	q.controllers = append(q.controllers, c)
 	return c, nil
+}
+
+// connect gives c a new client, and closes the one before.
+func (c *controller) connect() error {
+	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.address), kgo.ClientID("tracecheck"),
+		kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MetadataMaxAge(time.Hour)}, c.options...)...)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.address, err)
+	}
+	if c.client != nil {
+		c.client.Close()
+	}
+	c.client = client
+	return nil
 }
 
 // Close closes the connections.

@@ -89,12 +89,14 @@ func (c *controller) poll(ctx context.Context, forAddresses bool) {
 		c.last, c.err = c.view(limited)
 	}
 	if c.err != nil {
-		if limited.Err() != nil {
+		switch {
+		case limited.Err() == nil:
+		case c.isBroker:
+			// It waits for a leader to whom it can pass the request. Kafka answers in order, so that connection is blocked.
+			c.last, c.err = View{Address: c.address, Leader: -1}, c.connect()
+		default:
 			c.err = fmt.Errorf("%s: no answer within %v", c.address, answerTime)
 			c.startProbe(ctx)
-		}
-		if c.isBroker && limited.Err() != nil { // it waits for a leader to whom it can pass the request
-			c.last, c.err, c.probe = View{Address: c.address, Leader: -1}, nil, nil
 		}
 		return
 	}
