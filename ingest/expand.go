@@ -47,6 +47,9 @@ func Expand(args []string, whole, aside func(path string) bool) ([]string, error
 func filesOf(dir string, whole, aside func(string) bool) (files []string, left bool, err error) {
 	root := dir + string(filepath.Separator) // a link to a folder is that folder
 	err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		if os.IsNotExist(err) { // a running server has removed this folder since its parent was listed
+			return nil
+		}
 		if err != nil {
 			return err
 		}

@@ -53,6 +53,12 @@ func (f file) open() (io.ReadCloser, error) {
 	return os.Open(f.path)
 }
 
+// isGone reports whether a running node has removed the file since its folder was listed.
+func (f file) isGone() bool {
+	_, err := os.Lstat(f.path)
+	return f.fetched == nil && os.IsNotExist(err)
+}
+
 // Mirrored is the Node of a folder that was copied from a running quorum.
 const Mirrored = "leader"
 
@@ -95,9 +101,13 @@ var aside = []string{
 // besideSegment matches the index files and leftovers of a segment.
 var besideSegment = regexp.MustCompile(`^\d{20}\.(index|timeindex|txnindex|snapshot|log\.(deleted|cleaned|swap))$`)
 
+// deletedPartition matches a folder that the broker is about to remove, file by file.
+var deletedPartition = regexp.MustCompile(`-\d+\.[0-9a-f]{32}-delete$`)
+
 // Aside reports whether a path in a data folder is Kafka's, but not part of the metadata log.
 func Aside(path string) bool {
-	if name := filepath.Base(path); slices.Contains(aside, name) || besideSegment.MatchString(name) {
+	name := strings.TrimSuffix(filepath.Base(path), ".tmp") // a broker writes a checkpoint under that name, and renames it
+	if slices.Contains(aside, name) || besideSegment.MatchString(name) || deletedPartition.MatchString(name) {
 		return true
 	}
 	_, err := os.Stat(filepath.Join(path, "partition.metadata"))

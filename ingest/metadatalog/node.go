@@ -164,6 +164,7 @@ func (n *node) begin() {
 
 // load reads the next batch, and opens the next segment if needed. At the end, pending stays false.
 func (n *node) load() error {
+	wasCleaned := false // a segment is gone, which a snapshot has replaced
 	for {
 		if n.open == nil {
 			if n.segment == len(n.part.segments) {
@@ -172,12 +173,18 @@ func (n *node) load() error {
 			s := n.part.segments[n.segment]
 			n.segment++
 			f, err := s.open()
+			if err != nil && s.isGone() {
+				wasCleaned = true
+				continue
+			}
 			if err != nil {
 				return err
 			}
 			n.open, n.batches = f, newBatches(f)
-			if skipped := len(n.snapshots) > 0 && n.snapshots[0].offset == s.offset; skipped && s.offset != n.end && n.folder.Address != "" {
-				n.end = s.offset // the leader has sent a snapshot in place of the records in between
+			followsSnapshot := len(n.snapshots) > 0 && n.snapshots[0].offset == s.offset
+			wasSkipped := followsSnapshot && s.offset != n.end && n.folder.Address != "" // the leader has sent that in place of the records
+			if wasSkipped || wasCleaned {
+				n.end = s.offset
 				n.put(n.end, fmt.Sprintf("%slog begins at offset %d", n.prefix, n.end))
 				return nil
 			}
@@ -234,6 +241,9 @@ func (n *node) shut() {
 // openSnapshot verifies the checksums of a snapshot, and queues its first row.
 func (n *node) openSnapshot(s file) error {
 	err := readSnapshot(s, func(*Batch) {})
+	if s.isGone() {
+		return nil
+	}
 	n.put(s.offset, fmt.Sprintf("%ssnapshot end offset: %d, epoch: %d", n.prefix, s.offset, s.epoch))
 	switch {
 	case errors.Is(err, recordbatch.ErrCRC), errors.Is(err, recordbatch.ErrTorn), errors.Is(err, errNoFooter), errors.Is(err, errEmpty):

@@ -112,3 +112,9 @@ func (t *Trace) disk(node string) *metadatalog.Folder {
 
 // IsPartition reports whether a folder is read as one unit: a Kafka metadata log or a partition.
 func IsPartition(path string) bool { return metadatalog.Is(path) || logdir.Is(path) }
+
+// wasRemovedByBroker reports whether something that was listed in a broker's log directory is gone, as after a topic is deleted.
+func wasRemovedByBroker(path string) bool {
+	_, err := os.Lstat(path)
+	return os.IsNotExist(err) && metadatalog.Holds(filepath.Dir(path)) != ""
+}

@@ -127,5 +127,10 @@ func (s *Search) tracesOfRun(logs []Input) (traces []*Trace, apart string, err e
 	if traces, apart, err = o.plan(files); err != nil {
 		return nil, "", fmt.Errorf("--node: %w", err)
 	}
+	for _, in := range logs {
+		if in.Found && wasRemovedByBroker(in.Path) {
+			traces = slices.DeleteFunc(traces, func(t *Trace) bool { return t.Path == in.Path })
+		}
+	}
 	return traces, apart, nil
 }

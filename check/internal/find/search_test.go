@@ -46,3 +46,17 @@ func TestSearch(t *testing.T) {
 		assert.Equal(t, c.skipped, len(traces) == 1, name)
 	}
 }
+
+func TestAPartitionIsDeletedAfterTheListing(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "meta.properties"), []byte("node.id=1\n"), 0o644))
+	for wasListed, want := range map[bool]int{true: 0, false: 2} { // one that the user has named gets its error
+		var s Search
+		traces, _, err := s.Traces(s.Logs([]Input{
+			{File: ingest.File{Path: filepath.Join(folder, "orders-0")}, Found: wasListed},
+			{File: ingest.File{Path: filepath.Join(folder, "orders-1")}, Found: wasListed},
+		}))
+		require.NoError(t, err)
+		assert.Len(t, traces, want)
+	}
+}
