@@ -27,7 +27,7 @@ func TestACopyNamesTheOffsetsThatItLacks(t *testing.T) {
 		Text:  "offsets 0 to 439 of the metadata log, which the leader has not sent",
 		Needs: "the directory __cluster_metadata-0 of a node that still has them",
 	})
-	require.Regexp(t, `^1\. If any partition .* copy the data of broker 3, .*2\. Bring broker 3 back`, r.Health.Next().Text, "those offsets have three unclean elections")
+	require.Regexp(t, `2\. If any partition .* copy the data of broker 3, .*3\. Bring broker 3 back`, r.Health.Next().Text, "those offsets have three unclean elections")
 }
 
 func TestARunningBrokerIsFencedByRegisteringAgain(t *testing.T) {

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/find"
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
@@ -30,13 +32,20 @@ func (b *Batch) attachMetadata() {
 	}
 }
 
-// takeElections adds the unclean elections that only the metadata logs show.
+// takeElections adds the unclean elections that only the metadata logs show, and the losses that those prove.
 func takeElections(s *replay.Summary, from *loss.Account) {
 	if from == nil {
 		return
 	}
 	if s.Account == nil {
 		s.Account = &loss.Account{Scope: from.Scope}
+	}
+	for _, l := range from.Losses {
+		if !slices.ContainsFunc(s.Account.Losses, func(known loss.Loss) bool { return known.Of == l.Of && known.Committed+known.Doubtful > 0 }) {
+			l.Ref |= inSecond
+			l.Why = lists.Map(l.Why, func(e spec.Evidence) spec.Evidence { e.Ref |= inSecond; return e })
+			s.Account.Losses = append(s.Account.Losses, l)
+		}
 	}
 	for _, e := range from.Elections {
 		if !slices.ContainsFunc(s.Account.Elections, func(known loss.Election) bool { return known.Of == e.Of && known.Epoch == e.Epoch }) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/internal/judge"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -59,5 +60,8 @@ func partOf(from *report.Report) verdict.Part {
 		Aspects: slices.DeleteFunc(slices.Clone(s.Aspects), func(a replay.Aspect) bool { return a.Topic == replay.TopicElections }),
 	}
 	part.Basis.List = from.Assumed
+	if s.Account.Lost() {
+		part.Losses = []judge.Claim{{Is: judge.Loss, Stated: true}}
+	}
 	return part
 }

@@ -94,6 +94,8 @@ func lost(a *loss.Account) string {
 		are, how = "is", "not committed"
 	}
 	switch {
+	case slices.ContainsFunc(a.Losses, func(l loss.Loss) bool { return l.Records == 0 }):
+		return fmt.Sprintf("%s of %s are gone", recordsLost(0), prose.Plural(len(of), "partition"))
 	case committed == records:
 		return fmt.Sprintf("%s of %s %s gone", prose.Plural(records, "committed record"), prose.Plural(len(of), "partition"), are)
 	case doubtful > 0 && records == 1:
@@ -104,6 +106,14 @@ func lost(a *loss.Account) string {
 		how = prose.Thousands(committed) + " of them committed"
 	}
 	return fmt.Sprintf("%s of %s %s gone, %s", prose.Plural(records, "record"), prose.Plural(len(of), "partition"), are, how)
+}
+
+// recordsLost puts a [loss.Loss.Records] into words.
+func recordsLost(n uint64) string {
+	if n == 0 {
+		return "an unknown number of records"
+	}
+	return prose.Plural(n, "record")
 }
 
 // uncleanElections counts them for the headline: "3 unclean elections". It is empty if there are none, or if a loss is proved.
@@ -212,7 +222,11 @@ const listedUnknown, listedLosses = 5, 20
 func amounts(losses []loss.Loss) string {
 	var parts []string
 	for _, l := range losses[:min(len(losses), listedLosses)] {
-		parts = append(parts, prose.Thousands(l.Records)+" of "+l.Of)
+		amount := prose.Thousands(l.Records)
+		if l.Records == 0 {
+			amount = recordsLost(0)
+		}
+		parts = append(parts, amount+" of "+l.Of)
 	}
 	if n := len(losses) - listedLosses; n > 0 {
 		parts = append(parts, fmt.Sprintf("and %d more", n))

@@ -104,6 +104,9 @@ func (r *Result) restart() string {
 		again = "again, each with its old id"
 		warning += fmt.Sprintf("Put back the file %s of %s. ", lost[0].LostID, prose.List(names(lost)))
 	}
+	if r.hasBrokers() {
+		again = "again, as controllers only"
+	}
 	var text string
 	switch {
 	case len(r.Data.Differences) > 0:
@@ -112,6 +115,9 @@ func (r *Result) restart() string {
 		text = r.order("start %s %s.", prose.List(all), again)
 	default:
 		text = r.order("start %s %s: of what these disks hold, no committed %s is lost.", prose.List(all), again, r.System.Entry)
+	}
+	if r.hasBrokers() {
+		return warning + text + " The order of starts matters, so follow the steps."
 	}
 	if len(r.Plan.Then) > 0 {
 		text += fmt.Sprintf(" Start %s first.", prose.List(names(r.Plan.First)))

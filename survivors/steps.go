@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -26,6 +27,9 @@ func (r *Result) Steps() []string {
 	steps = slices.Concat(steps, r.sideSteps(), r.leftoverSteps(), r.idSteps())
 	switch from := r.Plan.From; r.Plan.Advice {
 	case Restart:
+		if r.hasBrokers() {
+			return append(steps, census.AroundQuorum(r.restartSteps())...)
+		}
 		return append(steps, r.restartSteps()...)
 	case NewCluster:
 		return append(append(steps, advice.StopOthers), from.fill(from.forceSteps(from.System.New), r.othersThan(from))...)
@@ -38,6 +42,9 @@ func (r *Result) Steps() []string {
 	}
 	return slices.Concat(steps, []string{"Start no member and empty no disk yet."}, r.holdSteps())
 }
+
+// hasBrokers reports whether the members only manage partitions. The plan is then about their metadata, and package census says when brokers may start.
+func (r *Result) hasBrokers() bool { return advice.System{Program: r.System.Name}.HasPartitions() }
 
 // holdSteps says how to get to an answer with a plan.
 func (r *Result) holdSteps() []string {
@@ -59,7 +66,7 @@ func (r *Result) holdSteps() []string {
 
 func (r *Result) restartSteps() (steps []string) {
 	unchanged := " Change neither data directories nor configuration."
-	if !r.startsUnchanged() {
+	if !r.startsUnchanged() || r.hasBrokers() {
 		unchanged = " Change nothing else."
 	}
 	start := func(step string, disks []*Disk) string {
@@ -68,10 +75,14 @@ func (r *Result) restartSteps() (steps []string) {
 		}
 		return advice.Fill(advice.Values{Member: advice.Member{Name: prose.List(names(disks))}}, step)[0]
 	}
+	later := advice.StartLater
+	if r.hasBrokers() { // without them, no client can write
+		later = "Wait until the quorum has a leader. Only then start NAME."
+	}
 	if len(r.Plan.Then) == 0 {
 		steps = append(steps, start(advice.StartAll, r.Plan.First)+unchanged)
 	} else {
-		steps = append(steps, start(advice.StartFirst, r.Plan.First)+unchanged, start(advice.StartLater, r.Plan.Then))
+		steps = append(steps, start(advice.StartFirst, r.Plan.First)+unchanged, start(later, r.Plan.Then))
 	}
 	// A disk that was not read may be sound, and may be that of any voter that is missing.
 	if len(r.Missing) == 0 || len(r.unread()) > 0 {

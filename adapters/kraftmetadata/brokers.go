@@ -2,6 +2,7 @@ package kraftmetadata
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/scan"
@@ -13,9 +14,12 @@ import (
 
 // brokerView is the latest that a broker has said.
 type brokerView struct {
-	brokers map[int32]*census.Broker
-	tally   *census.Tally  // nil once the round has ended
-	census  *census.Census // nil if no broker answers
+	brokers  map[int32]*census.Broker // nil once the round has ended
+	count    int                      // of the partitions that the user may see
+	troubled []*census.Partitions
+
+	census  *census.Census // nil if no broker answers, or if isEmpty
+	isEmpty bool           // the answer has no partition, as when an ACL hides them all
 }
 
 // brokers begins a new answer.
@@ -31,7 +35,7 @@ func (d *decoder) brokers(rest []byte) adapters.Outcome {
 		for _, id := range cluster.Unfenced {
 			view.brokers[id] = &census.Broker{}
 		}
-		view.tally = census.NewTally(view.brokers, cluster.Partitions)
+		view.count = cluster.Partitions
 	}
 	return scan.Ignored(asked.WhyRound)
 }
@@ -40,7 +44,7 @@ func (d *decoder) brokers(rest []byte) adapters.Outcome {
 func (d *decoder) partitions(rest []byte) adapters.Outcome {
 	view := &d.described.byBroker
 	var p census.Partitions
-	if json.Unmarshal(rest, &p) != nil || !p.IsValid() || view.tally == nil {
+	if json.Unmarshal(rest, &p) != nil || !p.IsValid() || view.brokers == nil {
 		*view = brokerView{}
 		return cut
 	}
@@ -49,14 +53,19 @@ func (d *decoder) partitions(rest []byte) adapters.Outcome {
 			view.brokers[id] = &census.Broker{IsFenced: true, Left: "is fenced"}
 		}
 	}
-	view.tally.Add(&p)
+	view.troubled = append(view.troubled, &p)
 	return scan.Ignored(asked.WhyRound)
 }
 
 // endRound returns the census, which may be that of an earlier round.
 func (v *brokerView) endRound() *census.Census {
-	if v.tally != nil {
-		*v = brokerView{census: v.tally.Census()}
+	switch {
+	case v.brokers == nil:
+	case v.count == 0:
+		*v = brokerView{isEmpty: true}
+	default:
+		cluster := census.Cluster{Brokers: v.brokers, Count: v.count, Partitions: slices.Values(v.troubled), IsBrokersView: true}
+		*v = brokerView{census: census.Take(cluster)}
 	}
 	return v.census
 }

@@ -30,12 +30,13 @@ func healthAfter(text string) *health.Health {
 func TestHealthAtABroker(t *testing.T) {
 	const lagging = ofOrders + `"leader":2,"replicas":[2,3],"isr":[2]}` + "\n"
 	for answer, want := range map[string]string{
-		"":                      "The quorum works",
-		twoPartitions:           "The cluster works",
-		twoPartitions + lagging: `degraded.* 1 of 2 partitions is under-replicated \(orders-0\).* find out why broker 3`,
+		"":            "The quorum works",
+		twoPartitions: "The cluster works.* This user sees 2 partitions",
+		`Brokers: {"unfenced":[2],"partitions":0}` + "\n": "The quorum works",
+		twoPartitions + lagging:                           `degraded.* 1 of 2 partitions is under-replicated \(orders-0\).* copy the data of broker 3.* Find out why broker 3`,
 
 		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"adding":[4]}` + "\n": "The cluster works",
-		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"failed":[4]}` + "\n": "degraded.* failed log directory.* repair the log directory of broker 4",
+		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"failed":[4]}` + "\n": "degraded.* failed log directory.* Repair the log directory of broker 4",
 		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,5],"elr":[5]}` + "\n":               "down.* are offline.* Bring broker 5 back.* Broker 3 must not start first",
 		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,2],"isr":[2]}` + "\n":               "down.* --election-type preferred",
 		twoPartitions + ofOrders + `"leader":-1,"replicas":[2,4],"hidesElr":true}` + "\n":       "degraded.* check a controller's address",
@@ -50,6 +51,17 @@ func TestHealthAtABroker(t *testing.T) {
 		require.Regexp(t, want, said, answer)
 		require.NotContains(t, said, "--election-type unclean", answer)
 	}
+}
+
+func TestARestartFollowsItsWarnings(t *testing.T) {
+	h := healthAfter(twoPartitions + ofOrders + `"leader":4,"replicas":[2,4],"isr":[4],"failed":[2],"unclean":"off"}` + "\n" +
+		`Partitions: {"count":1,"names":[{"topic":"billing","partition":0}],"leader":2,"replicas":[2,3],"isr":[2],"unclean":"off"}` + "\n" + throughBroker)
+	require.Regexp(t, `Find out why broker 3 .* restart of broker 2.* takes billing-0 offline.* restart that broker$`, h.Next().Text)
+}
+
+func TestCommandsQuoteTheirTopics(t *testing.T) {
+	h := healthAfter(twoPartitions + `Partitions: {"count":1,"names":[{"topic":"a;b c","partition":0}],"leader":-1,"replicas":[2,4],"unclean":"topic"}` + "\n" + throughBroker)
+	require.Regexp(t, `--entity-name 'a;b c' .* --topic 'a;b c' `, h.Next().Text)
 }
 
 func FuzzPartitions(f *testing.F) {

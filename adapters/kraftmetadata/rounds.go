@@ -126,6 +126,8 @@ func (d *decoder) Left() (left assume.Omissions) {
 	said := d.description()
 	switch {
 	case said.asked == nil, said.hadLeader:
+	case said.byBroker.isEmpty:
+		left.Add(assume.Unchecked, "the metadata log was not read, because a broker does not serve it, and this user sees 0 partitions: there is no topic, or an ACL hides them")
 	case said.hadBroker && said.asked.Census() == nil:
 		left.Add(assume.Unchecked, "the metadata log and the partitions were not read, because a broker does not serve that log, and its Metadata answer is missing")
 	case said.hadBroker:

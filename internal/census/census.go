@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -22,30 +23,38 @@ type Census struct {
 
 	Outages []Outage // why partitions are offline. Those that no returning broker helps come first, and then the largest groups
 	Steps   []string // one plan for all of the above, in the order in which it is safe; each without a final period
+
+	cluster Cluster
+	risks   []*risk // those that the plan meets
 }
 
-// A Tally takes the partitions of a cluster, and makes its census.
-type Tally struct {
+// Take returns the census of a cluster whose quorum has a leader, so that an unfenced broker runs. For any other, pass the result to
+// [OfDisks] or [WithoutQuorum].
+func Take(cluster Cluster) *Census { return take(cluster, nil) }
+
+func take(cluster Cluster, disks Disks) *Census {
+	t := &tally{
+		brokers: cluster.Brokers, census: Census{Partitions: cluster.Count, cluster: cluster},
+		outages: map[string]*stranded{}, plan: newPlan(cluster, disks),
+	}
+	for p := range cluster.Partitions {
+		t.add(p)
+	}
+	return t.conclude()
+}
+
+// A tally takes the partitions of a cluster, and makes its census.
+type tally struct {
 	brokers map[int32]*Broker
 	census  Census
 	outages map[string]*stranded // by their cause
 	plan    plan
 }
 
-// NewTally begins the census of a cluster with these registered brokers and this many partitions. The caller may add a broker to
-// the map until it adds the first partition with a replica there.
-func NewTally(brokers map[int32]*Broker, partitions int) *Tally {
-	return &Tally{
-		brokers: brokers, census: Census{Partitions: partitions},
-		outages: map[string]*stranded{}, plan: newPlan(brokers),
-	}
-}
-
-// Add takes some partitions. It keeps nothing of p, and partitions that are in full health need not be added.
-func (t *Tally) Add(p *Partitions) {
-	for _, id := range p.Failed {
-		t.plan.failed[id] = true
-	}
+// add keeps nothing of p.
+func (t *tally) add(p *Partitions) {
+	mark(t.plan.failed, p.Failed)
+	mark(t.plan.holders, p.Holders)
 	if p.Leader == NoLeader {
 		t.census.Offline.merge(p.Some)
 		c := t.causeOf(p)
@@ -53,6 +62,7 @@ func (t *Tally) Add(p *Partitions) {
 		t.plan.addOffline(p, c)
 		return
 	}
+	t.plan.addServed(p)
 	if p.isBelowMinimum() {
 		t.census.BelowMinimum.merge(p.Some)
 	}
@@ -62,11 +72,7 @@ func (t *Tally) Add(p *Partitions) {
 	}
 }
 
-// Protect says that a broker may have the only copy of records that an unclean election has dropped.
-func (t *Tally) Protect(broker int32) { t.plan.holders[broker] = true }
-
-// Census draws the conclusions.
-func (t *Tally) Census() *Census {
+func (t *tally) conclude() *Census {
 	c := t.census
 	c.Brokers = len(t.brokers)
 	for _, id := range sorted(t.brokers) {
@@ -82,8 +88,17 @@ func (t *Tally) Census() *Census {
 	for _, group := range groups {
 		c.Outages = append(c.Outages, Outage{Partitions: group.Count, Text: t.tell(group)})
 	}
-	c.Steps = t.plan.steps(groups)
+	c.risks = t.plan.sortedRisks()
+	c.Steps = t.plan.steps(groups, c.risks)
 	return &c
+}
+
+// Scope says how many partitions a broker's answer covers. The result begins with a space, and is empty for other evidence.
+func Scope(c *Census) string {
+	if c == nil || !c.cluster.IsBrokersView {
+		return ""
+	}
+	return " This user sees " + prose.Plural(c.Partitions, "partition") + "; an ACL may hide others."
 }
 
 // IsImpaired reports whether clients suffer, or would with the next failure. A fenced broker alone impairs nothing: one that was retired
@@ -145,7 +160,29 @@ func (c *Census) Causes() (texts []string) {
 	return texts
 }
 
-func sorted[V any](byBroker map[int32]V) []int32 { return slices.Sorted(maps.Keys(byBroker)) }
+func sorted[V any](brokers map[int32]V) []int32 { return slices.Sorted(maps.Keys(brokers)) }
+
+func mark(set map[int32]bool, brokers []int32) {
+	for _, id := range brokers {
+		set[id] = true
+	}
+}
+
+// byBroker has some partitions for each broker.
+type byBroker map[int32]Some
+
+func (b byBroker) add(some Some, brokers ...int32) {
+	for _, id := range brokers {
+		all := b[id]
+		all.merge(some)
+		b[id] = all
+	}
+}
+
+// tell returns a clause for each broker. The format takes its id and its partitions.
+func (b byBroker) tell(format string) string {
+	return strings.Join(lists.Map(sorted(b), func(id int32) string { return fmt.Sprintf(format, id, b[id].list()) }), "; ")
+}
 
 // brokersNamed returns "broker 2", or "brokers 2 and 3".
 func brokersNamed(ids []int32) string {

@@ -1,12 +1,13 @@
 // Package census says how the partitions and brokers of a Kafka cluster stand, why partitions are offline, and what brings them back.
 //
-// The metadata log and the Metadata answer of a broker both describe what they show as [Broker] and [Partitions] values. A [Tally] alone
-// draws the conclusions, so both get the same counts, causes and steps.
+// The metadata log and the Metadata answer of a broker both describe what they show as a [Cluster]. [Take] alone draws the
+// conclusions, so both get the same counts and causes. No other package says in which order brokers may start or restart.
 package census
 
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
@@ -17,6 +18,19 @@ const NoLeader = -1
 
 // Named is how many partitions of a kind a report names.
 const Named = 5
+
+// Cluster is what some evidence shows of a Kafka cluster.
+type Cluster struct {
+	Brokers    map[int32]*Broker     // those that are registered
+	Count      int                   // of its partitions
+	Partitions iter.Seq[*Partitions] // each is valid until the next one
+
+	// IsBrokersView says that it is a broker's answer. That leaves out the topics which the user may not see, and only counts the
+	// partitions in full health.
+	IsBrokersView bool
+
+	mayBeOld bool // see [MayBeOld]
+}
 
 // Name is the name of a partition.
 type Name struct {
@@ -74,6 +88,10 @@ type Partitions struct {
 
 	Settings
 	History *History `json:"-"` // nil unless they are offline and the evidence is a metadata log
+
+	// Only a metadata log shows these.
+	Emptied []int32 `json:"-"` // the replicas whose broker has registered without their directory, and that have not caught up since
+	Holders []int32 `json:"-"` // the brokers that may have the only copy of records that an unclean election has dropped
 }
 
 // Settings are the two configurations of a topic that decide whether it takes writes, and who may lead it.
@@ -114,6 +132,7 @@ type Mark struct {
 // Broker is a registered broker.
 type Broker struct {
 	IsFenced, IsStopping bool
+	MayVote              bool // its node may be a controller too
 
 	// Of a broker that is fenced or stopping.
 	Left        string // what has happened to it, to follow "which": "shut down"
@@ -127,7 +146,7 @@ type Broker struct {
 // isActive reports whether a broker may lead and join an ISR. b is nil if it is not registered.
 func (b *Broker) isActive() bool { return b != nil && !b.IsFenced && !b.IsStopping }
 
-// IsValid reports whether p may be given to a [Tally]. Stored JSON may be damaged.
+// IsValid reports whether p may be given to [Take]. Stored JSON may be damaged.
 func (p *Partitions) IsValid() bool {
 	isNamed := len(p.Names) > 0 && len(p.Names) <= min(p.Count, Named)
 	return isNamed && len(p.Replicas) > 0
@@ -142,18 +161,23 @@ func (p *Partitions) isBelowMinimum() bool { return len(p.Isr) < min(p.MinIsr, l
 // awaited returns the replicas that the controller elects as soon as one of them can lead (PartitionChangeBuilder.electAnyLeader).
 func (p *Partitions) awaited() []int32 {
 	brokers := slices.Concat(p.Isr, p.Elr)
-	if len(brokers) == 0 && len(p.LastKnownElr) == 1 {
+	if p.awaitsLastKnownLeader() {
 		brokers = p.LastKnownElr
 	}
 	return slices.Sorted(slices.Values(lists.Filter(p.Replicas, among(brokers))))
 }
 
-// lastLeader returns the replica that is known to have led last, or NoLeader.
+// awaitsLastKnownLeader reports whether Kafka would elect a replica that has crashed, and so is no longer known to have all records.
+func (p *Partitions) awaitsLastKnownLeader() bool {
+	return len(p.Isr)+len(p.Elr) == 0 && len(p.LastKnownElr) == 1
+}
+
+// lastLeader returns the replica that is known to have led last, and still has its directory, or NoLeader.
 func (p *Partitions) lastLeader() int32 {
 	switch {
 	case len(p.Replicas) == 1:
 		return p.Replicas[0]
-	case p.History != nil && slices.Contains(p.Replicas, p.History.LastLeader):
+	case p.History != nil && slices.Contains(without(p.Replicas, p.Emptied), p.History.LastLeader):
 		return p.History.LastLeader
 	}
 	return NoLeader

@@ -34,11 +34,15 @@ type cause struct {
 	need    need
 	awaited []int32 // for a clean election, only those that can lead
 	failed  []int32 // those of them whose log directory is offline
+	emptied []int32 // those of them whose broker has registered without that directory
+
+	isLastKnown bool // the awaited one is not in sync, and only the last known leader
 
 	// For an unclean election.
 	shrunk     Mark
 	cleared    bool
-	lastLeader int32 // NoLeader if unknown
+	longest    int32 // the replica with the longest log; NoLeader if unknown
+	isMeasured bool  // the disks show that. Otherwise it is the last leader
 	leadsNow   bool  // it would be elected now
 	leadsLater bool  // it would be elected once all replicas run
 }
@@ -52,26 +56,33 @@ type stranded struct {
 }
 
 // causeOf tests whether a clean election is possible, now or after a broker's return, before it concludes that none is.
-func (t *Tally) causeOf(p *Partitions) cause {
+func (t *tally) causeOf(p *Partitions) cause {
 	awaited, running := p.awaited(), t.plan.running(p)
-	switch ready := lists.Filter(awaited, among(running)); {
+	switch ready := lists.Filter(without(awaited, p.Emptied), among(running)); {
 	case len(ready) > 0:
-		return cause{need: cleanElection, awaited: ready}
+		return cause{need: cleanElection, awaited: ready, isLastKnown: p.awaitsLastKnownLeader()}
 	case len(awaited) > 0:
-		return cause{need: aBroker, awaited: awaited, failed: lists.Filter(awaited, among(p.Failed))}
+		return cause{
+			need: aBroker, awaited: awaited, isLastKnown: p.awaitsLastKnownLeader(),
+			failed: lists.Filter(awaited, among(p.Failed)), emptied: lists.Filter(awaited, among(p.Emptied)),
+		}
 	case p.HidesElr:
 		return cause{need: moreEvidence}
 	}
-	c := cause{need: uncleanElection, lastLeader: p.lastLeader()}
+	c := cause{need: uncleanElection, longest: p.lastLeader()}
+	if read := t.plan.disks.longestFirst(p); len(read) == len(p.Replicas) {
+		c.longest, c.isMeasured = read[0], true
+	}
 	if p.History != nil {
 		c.shrunk, c.cleared = p.History.Shrunk, p.History.Cleared
 	}
 	// The election takes the first replica that runs.
-	c.leadsNow, c.leadsLater = slices.Index(running, c.lastLeader) == 0, slices.Index(p.Replicas, c.lastLeader) == 0
+	c.leadsNow = t.plan.seesWhoRuns() && slices.Index(running, c.longest) == 0
+	c.leadsLater = slices.Index(p.Replicas, c.longest) == 0
 	return c
 }
 
-func (t *Tally) addOutage(p *Partitions, c cause) {
+func (t *tally) addOutage(p *Partitions, c cause) {
 	key := fmt.Sprint(c)
 	group := t.outages[key]
 	if group == nil {
@@ -86,13 +97,13 @@ func (t *Tally) addOutage(p *Partitions, c cause) {
 	}
 }
 
-func (t *Tally) sortedOutages() []*stranded {
+func (t *tally) sortedOutages() []*stranded {
 	return slices.SortedFunc(maps.Values(t.outages), func(a, b *stranded) int {
 		return cmp.Or(cmp.Compare(a.need, b.need), cmp.Compare(b.Count, a.Count), a.Names[0].compare(b.Names[0]))
 	})
 }
 
-func (t *Tally) tell(s *stranded) string {
+func (t *tally) tell(s *stranded) string {
 	text := s.choose("partition ", "partitions ") + s.list() + s.sinceWhen() + ". "
 	switch s.need {
 	case cleanElection:
@@ -127,21 +138,26 @@ func (at Mark) where() string {
 	return fmt.Sprintf(" at offset %d", at.Offset)
 }
 
-func (t *Tally) whyAwaited(s *stranded) string {
+func (t *tally) whyAwaited(s *stranded) string {
 	var places []string
 	for _, id := range s.awaited {
-		places = append(places, fmt.Sprintf("on broker %d, %s", id, t.brokers[id].tell(slices.Contains(s.failed, id))))
+		places = append(places, fmt.Sprintf("on broker %d, %s", id, t.brokers[id].tell(id, s.cause)))
+	}
+	if s.isLastKnown {
+		return "No replica is in sync or eligible (ELR). Kafka waits for the last known leader, although that may have lost records. It is " + places[0]
 	}
 	replicas := prose.Choose(s.Count*len(places), "replica is ", "replicas are ")
 	return s.choose("Its", "Their") + " last in-sync " + replicas + strings.Join(places, ", and ")
 }
 
 // tell says what keeps a replica on a broker from leading. b is nil if it is not registered.
-func (b *Broker) tell(isDirectoryOffline bool) string {
+func (b *Broker) tell(id int32, c cause) string {
 	switch {
 	case b == nil:
 		return "which is no longer registered"
-	case isDirectoryOffline:
+	case slices.Contains(c.emptied, id):
+		return "in a log directory that its new registration lacks"
+	case slices.Contains(c.failed, id):
 		return "whose log directory failed" + b.DirectoryFailedAt.where()
 	}
 	return "which " + b.Left + b.LeftAt.where()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
@@ -147,7 +148,7 @@ func (h *Health) Line() string {
 	case h.Word() == Unknown:
 		opening = unknown
 	}
-	sentences := []string{opening, strings.ReplaceAll(h.Text(), atTheEnd, "") + a.margin() + a.caveat()}
+	sentences := []string{opening, strings.ReplaceAll(h.Text(), atTheEnd, "") + a.margin() + a.caveat() + census.Scope(a.Census)}
 	troubled := slices.DeleteFunc(slices.Clone(a.Members), func(m Member) bool { return !slices.Contains(failing, m.Condition) })
 	for _, clause := range slices.Concat(a.whyUnknown(), Addresses(troubled)) {
 		sentences = append(sentences, asSentence(clause))

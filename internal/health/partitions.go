@@ -19,6 +19,9 @@ func (h *Health) Census() *census.Census {
 
 // judgePartitions lowers the word of a quorum to that of its partitions. It changes no count of voters.
 func (a *Assessment) judgePartitions() {
+	if !a.takesChanges() {
+		a.Census = census.WithoutQuorum(a.Census)
+	}
 	switch {
 	case a.Guesses != nil:
 	case a.Census.IsDown():
@@ -38,15 +41,28 @@ func (a *Assessment) partitionClauses() []string {
 
 // withPartitionSteps joins the next step for the quorum, which may be empty, and the plan for the partitions.
 func (a *Assessment) withPartitionSteps(forQuorum string) string {
+	var own []string
+	if forQuorum != "" {
+		own = []string{forQuorum}
+	}
+	mayNeedStarts := a.Word == Down || a.Outage != nil || a.hasNoLeader()
 	switch {
+	case a.Census == nil && mayNeedStarts && a.System.HasPartitions():
+		return census.Text(slices.Concat([]string{census.OrderMatters()}, own))
 	case a.Census == nil:
 		return forQuorum
-	case forQuorum == "":
-		return census.Text(a.Census.Steps)
-	case a.Leader.Leader == "" || a.Spare < 0:
-		return census.Text(slices.Concat([]string{forQuorum}, a.Census.Steps))
+	case a.Census.FailedDirectory != nil: // the plan restarts a broker, which may be a voter
+		return census.Text(slices.Concat(own, a.Census.Steps))
 	}
-	return census.Text(slices.Concat(a.Census.Steps, []string{forQuorum}))
+	return census.Text(slices.Concat(a.Census.Steps, own))
+}
+
+// writesResume returns a sentence about whose return ends an outage, to follow another. For Kafka only the plan says who may start.
+func (a *Assessment) writesResume(once string) string {
+	if a.System.HasPartitions() {
+		return ""
+	}
+	return ". Writes resume once " + once
 }
 
 // subject returns what the word of the health is about. A quorum that works says nothing of the partitions that it manages.

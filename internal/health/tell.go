@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -121,11 +122,11 @@ func (h *Health) Conclusion() string {
 	}
 	switch a, word := h.Weakest(), h.Word(); {
 	case word == Works:
-		return h.subject() + " works." + a.margin() + a.caveat()
+		return h.subject() + " works." + a.margin() + a.caveat() + census.Scope(a.Census)
 	case word != Unknown:
-		return h.subject() + " is " + string(word) + "." + a.margin() + a.caveat()
+		return h.subject() + " is " + string(word) + "." + a.margin() + a.caveat() + census.Scope(a.Census)
 	case a.Source != Logs:
-		return "The health of the cluster is unknown."
+		return "The health of the cluster is unknown." + census.Scope(a.Census)
 	}
 	return ""
 }
@@ -136,6 +137,8 @@ func (a *Assessment) margin() string {
 	switch {
 	case a.Spare < 0 && a.Counted/2+1+a.Spare <= 0:
 		return ""
+	case a.Spare < 0 && a.List == Presumed && a.System.HasPartitions(): // Kafka goes on listing a controller that was removed
+		return fmt.Sprintf(" Only %d of %d presumed voters can take part. A controller that was removed may be among them.", a.Counted/2+1+a.Spare, a.Counted)
 	case a.Spare < 0:
 		return " " + asSentence(fmt.Sprintf("%sonly %d of %d voters can take part, which is no majority", a.in(), a.Counted/2+1+a.Spare, a.Counted))
 	case a.Counted == 0 || a.Word == Down:
@@ -188,8 +191,8 @@ func (a *Assessment) whereToLook() string {
 	case a.Rivals != nil:
 		return "find out which of " + prose.List(a.Rivals) + " the clients use, and copy the data directories of all servers"
 	case a.Word == Down && a.Spare < 0:
-		return "find out what keeps " + prose.List(missing) + " out. Writes resume once " + someOf(-a.Spare, len(missing)) + " back. " +
-			"If too few can come back with their data, copy all data directories" + a.System.Survivors()
+		return "find out what keeps " + prose.List(missing) + " out" + a.writesResume(someOf(-a.Spare, len(missing))+" back") +
+			". If too few can come back with their data, copy all data directories" + a.System.Survivors()
 	case slow != nil && (a.Word == Down || len(slow) == len(a.voters(failing...))):
 		return "find out what slows the disk of " + prose.List(slow) + ": what else writes to it, and how long an fsync takes. " +
 			"Until then, restart no other member"
@@ -228,8 +231,8 @@ func (a *Assessment) findMajority(missing []string) string {
 	if missing == nil {
 		return "find out whether a majority of the voters runs, and whether they reach each other; the logs of all servers show that"
 	}
-	return "find out what keeps " + prose.List(missing) + " out, and whether the other voters run and reach each other. " +
-		"Writes resume once that is true of a majority"
+	return "find out what keeps " + prose.List(missing) + " out, and whether the other voters run and reach each other" +
+		a.writesResume("that is true of a majority")
 }
 
 // Row is a member as the table shows it.

@@ -1,6 +1,7 @@
 package kraft
 
 import (
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
@@ -112,6 +113,9 @@ func (m *Machine) takeCensus() {
 		m.census = nil
 	} else if !m.counted || m.census == nil {
 		m.census, m.counted = best.image.Census(), true
+		if best.disk.voterIDs.Len() > 0 && !m.hasMajorityOfDisks(best) {
+			census.MayBeOld(m.census.Full())
+		}
 	}
 }
 

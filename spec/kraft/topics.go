@@ -221,7 +221,7 @@ func (m *Machine) namesakesIn(n *node, lost []*topic) []*topic {
 func (m *Machine) hasMajorityOfDisks(n *node) bool {
 	read := 0
 	for _, id := range n.disk.voterIDs.Members() {
-		if m.node(id).disk.known {
+		if int(id) < len(m.nodes) && m.nodes[id] != nil && m.nodes[id].disk.known {
 			read++
 		}
 	}

@@ -68,6 +68,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 	case b.fenced:
 		m.leaves(b, reregistered, r, ref)
 	}
+	m.findEmptied(id, was, b)
 	m.brokers[id] = b
 	m.does(func() { putBack(m.brokers, id, was, had) })
 }

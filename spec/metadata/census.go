@@ -59,7 +59,7 @@ func (m *Image) Census() *Census {
 	if !m.detailed {
 		return nil
 	}
-	full := m.tally().Census()
+	full := census.Take(m.cluster())
 	c := &Census{Brokers: full.Brokers, Partitions: full.Partitions, Offline: groupOf(full.Offline), BelowMinimum: groupOf(full.BelowMinimum), full: full}
 	if full.Fenced != nil {
 		c.Fenced = Group{len(full.Fenced), fmt.Sprint("broker ", full.Fenced[0])}
@@ -74,32 +74,40 @@ func groupOf(some census.Some) Group {
 	return Group{some.Count, some.Names[0].String()}
 }
 
-func (m *Image) tally() *census.Tally {
-	brokers, total := map[int32]*census.Broker{}, 0
+func (m *Image) cluster() census.Cluster {
+	c := census.Cluster{Brokers: map[int32]*census.Broker{}, Partitions: m.eachPartition}
+	controllers := m.entries[subject{Type: RegisterController}] // they register since Kafka 3.7
 	for id, b := range m.brokers {
-		brokers[id] = b.described()
+		_, isController := controllers[fmt.Sprint(id)]
+		c.Brokers[id] = b.described()
+		c.Brokers[id].MayVote = isController || len(controllers) == 0
 	}
 	for _, t := range m.topics {
-		total += len(t.partitions)
+		c.Count += len(t.partitions)
 	}
-	tally, byDefault := census.NewTally(brokers, total), m.uncleanByDefault()
+	return c
+}
+
+func (m *Image) eachPartition(yield func(*census.Partitions) bool) {
+	byDefault := m.uncleanByDefault()
 	described := &census.Partitions{Some: census.Some{Count: 1, Names: make([]census.Name, 1)}}
 	for _, t := range m.topics {
 		described.Settings = census.Settings{MinIsr: m.minIsr(t.name), Unclean: m.unclean(topicConfigs(t.name), census.UncleanForTopic, byDefault)}
 		for number, p := range t.partitions {
 			described.Names[0] = census.Name{Topic: t.name, Number: number}
 			m.describe(p, described)
-			tally.Add(described)
-			p.protectHolders(tally)
+			if !yield(described) {
+				return
+			}
 		}
 	}
-	return tally
 }
 
 // describe sets the state of a partition. It shares its lists with p.
 func (m *Image) describe(p *partition, to *census.Partitions) {
 	to.Leader, to.Replicas, to.Isr, to.Adding = p.leader, p.replicas.List, p.isr.List, p.adding.List
 	to.Elr, to.LastKnownElr = p.elr.List, p.lastKnownElr.List
+	to.Emptied, to.Holders = lists.Filter(p.replicas.List, p.isEmptied), p.holders()
 	to.Failed = lists.Filter(p.replicas.List, func(id int32) bool { return m.isInOfflineDirectory(p, id) })
 	if to.History = nil; p.leader == None {
 		h := p.history()
@@ -113,15 +121,16 @@ func (m *Image) isInOfflineDirectory(p *partition, id int32) bool {
 	return b != nil && len(b.directories) > 0 && slices.Contains(p.replicas.List, id) && !b.hasDirectory(p, id)
 }
 
-// protectHolders names the brokers that may have the only copy of what an unclean election has dropped.
-func (p *partition) protectHolders(tally *census.Tally) {
+// holders returns the brokers that may have the only copy of what an unclean election has dropped.
+func (p *partition) holders() (brokers []int32) {
 	for _, e := range p.unclean {
 		for _, id := range e.Holders {
 			if !slices.Contains(e.Rejoined, id) {
-				tally.Protect(id)
+				brokers = append(brokers, id)
 			}
 		}
 	}
+	return brokers
 }
 
 func (at mark) described() census.Mark {

@@ -68,6 +68,7 @@ type partition struct {
 	saved          spec.Ref    // the transaction whose undo log already has it
 	unclean        []*Election // those with a holder that has not rejoined
 	offline        *offline    // nil if it has a leader, or has had none since a snapshot
+	emptied        []replica   // those whose broker has registered without their directory, until they catch up or lead
 }
 
 type broker struct {

@@ -71,6 +71,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	m.save(p)
 	m.index.remove(t, p)
 	p.watchElections(r, t.name)
+	p.watchEmptied(r)
 	p.watchLeader(r, m.markOf(r, ref))
 	before, now := p.ref, &m.current.merged
 	now.merge(p, r)

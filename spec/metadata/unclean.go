@@ -14,17 +14,24 @@ type Election struct {
 	Leader    int32
 	Holders   []int32 // the brokers that were in sync last, and so may have records that the leader lacks
 	Rejoined  []int32 // those of them that are in sync again, and so have dropped such records
+
+	// NewDirectory says that the leader has registered without the directory of its replica. All other replicas are then Holders.
+	NewDirectory bool
 }
 
 // watchElections sets [Record.Unclean] for a change of p that is yet to be applied.
 func (p *partition) watchElections(r *Record, topic string) {
-	if p.electsUncleanly(r) {
+	if emptied := p.emptiedLeader(r); emptied != None || p.electsUncleanly(r) {
 		e := &Election{Topic: r.Topic, Partition: fmt.Sprintf("%s-%d", topic, r.Partition), Offset: r.Offset, Leader: r.Leader}
-		if p.hasEpochs {
+		if p.hasEpochs && r.Leader != Same {
 			e.Epoch = p.leaderEpoch + 1
 		}
 		if e.Holders = slices.Concat(p.isr.List, p.elr.List); len(e.Holders) == 0 {
 			e.Holders = slices.Clone(p.lastKnownElr.List)
+		}
+		if emptied != None {
+			e.Leader = emptied
+			e.NewDirectory, e.Holders = true, slices.DeleteFunc(slices.Clone(p.replicas.List), p.isEmptied)
 		}
 		p.unclean = append(p.unclean, e)
 		r.Unclean = append(r.Unclean, e)

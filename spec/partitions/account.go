@@ -34,6 +34,7 @@ func (l *Ledger) Account() *loss.Account {
 	}
 	a := &loss.Account{Unknown: slices.Clone(l.unknown)}
 	var causes []*gone
+	var uncounted []loss.Loss
 	changes, count := 0, 0
 	disks := map[int]bool{}
 	absent := l.absences()
@@ -44,6 +45,7 @@ func (l *Ledger) Account() *loss.Account {
 			for _, g := range losses {
 				a.Losses, causes = append(a.Losses, l.loss(p, g)), append(causes, g)
 			}
+			uncounted = append(uncounted, p.uncounted(losses)...)
 			for k := range p.unclean {
 				a.Elections = append(a.Elections, p.describe(&p.unclean[k], losses))
 			}
@@ -82,6 +84,7 @@ func (l *Ledger) Account() *loss.Account {
 	slices.SortStableFunc(a.Losses, func(a, b loss.Loss) int {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
 	})
+	a.Losses = append(a.Losses, uncounted...)
 	slices.SortStableFunc(a.Elections, urgentFirst)
 	a.Unknown = append(a.Unknown, absent.questions()...)
 	return a

@@ -55,6 +55,7 @@ var internal = []string{"__transaction_state", "__consumer_offsets", "__share_gr
 
 const (
 	byProducers = "acks=1 and acks=0: such producers do not wait for a second broker"
+	byID        = "no setting: Kafka elects a broker by its id, even with an empty disk"
 	byElection  = "unclean.leader.election.enable=true: a broker outside the ISR may become leader"
 )
 
@@ -72,6 +73,8 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 			"never given an acknowledgement for these records", false
 	case how == unknownSync:
 		return byProducers + ". Or " + byElection + ". These logs do not show which of the two it was", false
+	case g.winnerStatus == emptied:
+		return byID, false
 	case g.winnerStatus == lastInSync:
 		return "no setting: Kafka elects the last member of the ISR even after a crash, in which it may have lost what was not yet on its disk", false
 	case set == nil:

@@ -18,6 +18,8 @@ type election struct {
 	leader   int
 	holders  []int // the brokers that were in sync last; nil if only the new leader's log shows the election
 	rejoined []int // those that the metadata log shows in sync again
+
+	newDirectory bool // see [metadata.Election.NewDirectory]
 }
 
 // Record takes the unclean elections that a record of the metadata log holds, or that it says more about.
@@ -31,7 +33,10 @@ func (l *Ledger) Record(r *metadata.Record, ref spec.Ref) {
 	for _, e := range r.Unclean {
 		l.seen++
 		p := l.partition(&Event{Partition: e.Partition, Topic: e.Topic.String()})
-		p.elect(election{mark: mark{ref: ref}, epoch: uint64(e.Epoch), offset: e.Offset, leader: int(e.Leader), holders: ids(e.Holders), rejoined: ids(e.Rejoined)})
+		p.elect(election{
+			mark: mark{ref: ref}, epoch: uint64(e.Epoch), offset: e.Offset, leader: int(e.Leader),
+			holders: ids(e.Holders), rejoined: ids(e.Rejoined), newDirectory: e.NewDirectory,
+		})
 	}
 }
 
@@ -40,6 +45,7 @@ func (p *partition) elect(e election) {
 	for i := range p.unclean {
 		known := &p.unclean[i]
 		if e.epoch != 0 && e.epoch == known.epoch || e.offset != 0 && e.offset == known.offset {
+			known.newDirectory = known.newDirectory || e.newDirectory
 			if known.holders == nil {
 				known.holders = e.holders
 			}
@@ -82,11 +88,14 @@ const (
 	notInSync
 	lastInSync // the controllers list it among those that were in sync last
 	ledBefore  // no controller's line is there, and the last leader that the brokers show is the winner itself
+	emptied    // it has come back without the directory of its replica
 )
 
 func (p *partition) winnerStatus(e *election) winnerStatus {
 	before := p.previous(&leadership{epoch: e.epoch})
 	switch {
+	case e.newDirectory:
+		return emptied
 	case slices.Contains(e.holders, e.leader):
 		return lastInSync
 	case e.holders != nil, before != nil && before.broker != e.leader:
@@ -117,7 +126,7 @@ func (p *partition) describe(e *election, losses []*gone) loss.Election {
 		said.Message += ". That caused a loss"
 	case len(holders) > 0:
 		said.Message += fmt.Sprintf(". Since then %s came back, and any records that the leader lacked are gone", brokers(holders))
-	case winnerStatus != lastInSync && winnerStatus != ledBefore:
+	case winnerStatus == statusUnknown, winnerStatus == notInSync:
 		said.Message += ". Any other replica may hold records that it lacks"
 	}
 	return said
@@ -130,6 +139,8 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 		became += fmt.Sprintf(" of epoch %d", e.epoch)
 	}
 	switch s {
+	case emptied:
+		return fmt.Sprintf("%s got a leader that was not in sync: %s with a new log directory", p.name, became)
 	case lastInSync:
 		return fmt.Sprintf("%s waited for a member of its last ISR: %s after a crash. "+
 			"Kafka counts that as an unclean election, because a crash may cost the end of a log", p.name, became)
@@ -140,6 +151,24 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 		return fmt.Sprintf("%s had an unclean election: %s, though it was not in the ISR", p.name, became)
 	}
 	return fmt.Sprintf("%s had an unclean election: %s, and no line shows who was in the ISR before", p.name, became)
+}
+
+// uncounted returns a loss for each leader with a new directory, unless the brokers show what that has cost.
+func (p *partition) uncounted(counted []*gone) (all []loss.Loss) {
+	for _, e := range p.unclean {
+		isCounted := slices.ContainsFunc(counted, func(g *gone) bool { return g.winnerStatus == emptied && g.unclean.offset == e.offset })
+		if !e.newDirectory || isCounted {
+			continue
+		}
+		all = append(all, loss.Loss{
+			Of: p.name, Ref: e.ref, Time: e.time, Cause: "a leader with a new log directory",
+			Message: fmt.Sprintf("%s has lost what broker %d had in its old log directory: it came back without that, and became leader", p.name, e.leader),
+			Why:     []spec.Evidence{{Ref: e.ref, Server: fmt.Sprint(e.leader), What: "leads, although its last registration lacks the directory that its replica was in"}},
+			Allowed: byID + ". Nothing is lost only if the partition was empty, or if its files were " +
+				"copied to the new directory. The brokers' state-change.log and server.log would count the records",
+		})
+	}
+	return all
 }
 
 // urgentFirst sorts elections: those whose records can still be saved come first, and otherwise the earlier ones.

@@ -1,11 +1,13 @@
 package drive
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // This file gives a report the census of a Kafka cluster: how its partitions and brokers stand, why some are offline, and what to do.
@@ -19,6 +21,9 @@ func (d *Driver) withCensus(h *health.Health) *health.Health {
 	}
 	g := h.Groups[0].Group
 	g.Census = c
+	if g.Source != health.Answers { // saved output does not show who runs now
+		g.Census = census.OfDisks(c, d.trace.replicas.LongestFirst)
+	}
 	return health.Assess(g)
 }
 
@@ -29,27 +34,28 @@ func (d *Driver) noteCensus() {
 		r.Census = h.Census()
 		return
 	}
-	r.Census = d.Checker.Census().Full()
-	counts := r.Census.Counts()
-	if counts == nil {
+	r.Census = census.OfDisks(d.Checker.Census().Full(), d.trace.replicas.LongestFirst)
+	if r.Census == nil {
 		return
 	}
 	note := func(topic, text string) {
 		r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: topic, Text: text})
 	}
-	note("brokers", "at the end of the metadata log, "+strings.Join(counts, "; "))
+	if counts := r.Census.Counts(); counts != nil {
+		note("brokers", "at the end of the metadata log, "+strings.Join(counts, "; "))
+	}
 	for _, cause := range r.Census.Causes() {
 		note("offline", cause)
 	}
-	if r.Census.Offline.Count+len(r.Census.FailedDirectory) > 0 {
-		note("next", census.Text(byTheLatestLog(r.Census.Steps)))
+	if r.Census.Steps != nil {
+		if slices.ContainsFunc(r.Findings, isAboutQuorum) {
+			r.Census.Steps = slices.Insert(r.Census.Steps, 0, census.MetadataFirst)
+		}
+		note("next", census.Text(r.Census.Steps))
 	}
 }
 
-// byTheLatestLog warns that an order of steps is only as recent as the copy of the log that it comes from.
-func byTheLatestLog(steps []string) []string {
-	if len(steps) == 1 {
-		return steps
-	}
-	return append([]string{"make sure that no controller has a later metadata log, or check a controller's address: these steps are safe only by the latest one"}, steps...)
+// isAboutQuorum reports whether a finding is about an invariant of Raft or a rule of KRaft.
+func isAboutQuorum(f *report.Finding) bool {
+	return strings.HasPrefix(f.Rule.ID, "I") || strings.HasPrefix(f.Rule.ID, "K")
 }

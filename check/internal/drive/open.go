@@ -30,6 +30,7 @@ func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Ch
 	if found.Silent != nil {
 		t.Name = found.Title()
 	}
+	t.replicas = found.Replicas
 	if found.Data != nil {
 		t.data = found.Data
 		t.files = strings.TrimPrefix(strings.Join(append([]string{t.files}, found.Data.Describe()...), "; "), "; ")

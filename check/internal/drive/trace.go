@@ -16,11 +16,12 @@ import (
 // Trace is an open input with its name and adapter. All commands read through it, so they classify lines alike.
 type Trace struct {
 	decode.Input
-	Name    string       // for reports
-	Groups  *spec.Groups // the Raft groups that the lines name; the decoder fills them
-	adapter *decode.Choice
-	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
-	data    *kafka.Data // checked after the lines; may be nil
+	Name     string       // for reports
+	Groups   *spec.Groups // the Raft groups that the lines name; the decoder fills them
+	adapter  *decode.Choice
+	files    string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
+	replicas *kafka.Data // see [find.Trace.Replicas]
+	data     *kafka.Data // checked after the lines; may be nil
 
 	calls      decode.Input // read after Input; nil unless the calls of the run have their own files
 	readsCalls bool

@@ -35,7 +35,7 @@ func (p *Publisher) Losses(ledger *partitions.Ledger) {
 	for i := range account.Losses {
 		l := &account.Losses[i]
 		key := fmt.Sprint(Loss, " ", l.Of, " ", l.First)
-		p.publishData(key, l.Records+l.Committed, l.Ref, Event{Kind: Loss, Text: l.Message})
+		p.publishData(key, max(1, l.Records+l.Committed), l.Ref, Event{Kind: Loss, Text: l.Message})
 	}
 }
 

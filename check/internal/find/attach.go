@@ -76,7 +76,9 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 				}
 			}
 		}
+		data := kafka.New(clusters[id], folders)
 		if to != nil {
+			to.Replicas = data
 			to.addTopics(clusters[id])
 		}
 		// Text logs are not matched by cluster id, so use them only if there is a single cluster.
@@ -87,7 +89,7 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 			to = &Trace{}
 			traces = append(traces, to)
 		}
-		to.Data = kafka.New(clusters[id], folders)
+		to.Data = data
 		to.Data.Assume(o.Assumed)
 	}
 	return traces

@@ -2,6 +2,7 @@ package kafkatest
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
@@ -104,6 +105,7 @@ func (n *Node) addBrokerRole() string {
 	n.settings["process.roles"] = "broker,controller"
 	n.settings["listeners"] = fmt.Sprintf("CONTROLLER://%s,BROKER://%s", n.address(), address)
 	n.settings["inter.broker.listener.name"] = "BROKER"
+	n.forClients = address
 	return address
 }
 
@@ -341,7 +343,7 @@ func (c *Cluster) DeleteTopic(name string) error {
 
 // topicCommand runs kafka-topics until it succeeds.
 func (c *Cluster) topicCommand(args ...string) error {
-	args = append(args, "--bootstrap-server", c.Broker.address(), "--command-config", c.clientConfig())
+	args = append(args, "--bootstrap-server", cmp.Or(c.Broker.forClients, c.Broker.address()), "--command-config", c.clientConfig())
 	var last error
 	err := Await("kafka-topics", func() bool {
 		_, last = c.commands.Run("org.apache.kafka.tools.TopicCommand", args...)

@@ -79,6 +79,7 @@ func TestKafka(t *testing.T) {
 		run("offline", func(t *testing.T) { offline(t, r, checker) })
 		run("stop-orders", func(t *testing.T) { stopOrders(t, r, checker) })
 		run("no-safe-order", func(t *testing.T) { noSafeOrder(t, r, checker) })
+		run("lost-quorum", func(t *testing.T) { lostQuorum(t, r, checker) })
 		run("writes", func(t *testing.T) { healthAndWrites(t, r, checker) })
 		run("duplicate-id", func(t *testing.T) { duplicateID(t, r, checker) })
 		run("retained", func(t *testing.T) { retained(t, r, checker) })
@@ -121,7 +122,7 @@ func cacheFolder(t *testing.T) string {
 }
 
 // ofPartitions are the scenarios in which partitions go offline. They are played together with the accidents of the quorum.
-var ofPartitions = []string{"stop-orders", "no-safe-order", "writes", "duplicate-id"}
+var ofPartitions = []string{"stop-orders", "no-safe-order", "lost-quorum", "writes", "duplicate-id"}
 
 // chosen reports whether the i-th version plays a scenario.
 func chosen(name string, i int) bool {

@@ -19,12 +19,13 @@ type Node struct {
 	// Port on 127.0.0.1.
 	Port int
 	// Directory is the directory id with which the node is formatted first, empty where the format tool may choose.
-	Directory string
-	cluster   *Cluster
-	release   Release
-	process   *process
-	settings  map[string]string
-	options   []string // of the JVM, beyond the usual ones
+	Directory  string
+	forClients string // the address of its broker, if it has both roles
+	cluster    *Cluster
+	release    Release
+	process    *process
+	settings   map[string]string
+	options    []string // of the JVM, beyond the usual ones
 }
 
 func (n *Node) address() string         { return fmt.Sprintf("127.0.0.1:%d", n.Port) }

@@ -75,7 +75,7 @@ func (o *outage) shutDown() error {
 	return steps(
 		o.tool("org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", o.Two.address(), "--alter", "--topic", "cleared", "--add-config", "min.insync.replicas=2"),
 		up(o.Three), o.takesWrites("single"),
-		o.expect(`cleared-0 has been offline since .*\(ELR\) were cleared at offset \d+.*only an unclean election .*It would lead again`),
+		o.expect(`cleared-0 has been offline since .*\(ELR\) were cleared at offset \d+.*only an unclean election .*It would be elected`),
 		o.electAsPrinted, o.takesWrites("cleared"),
 	)
 }

@@ -41,7 +41,7 @@ func noSafeOrder(t *testing.T, r Release, c *checker) {
 			o.topic("left", "2:3"), o.writes("left"), o.stops(3, false), o.writes("left"), o.stops(2, false), up(o.Three),
 			func() error { o.Broker = o.Three; return o.topic("right", "3:2")() }, o.writes("right"), o.stops(3, false),
 			o.setsAt(allowsUnclean, byDefault...), o.setsAt(allowsUnclean, "--entity-type", "topics", "--entity-name", "right"),
-			o.follows(o.brokers[4], "no order of starts is safe.*--entity-default.*--entity-name right"), o.readsBack,
+			o.follows(o.brokers[4], "no order of starts is known to be safe.*--entity-default.*--entity-name right"), o.readsBack,
 		)
 		if err != nil || o.release.reload4j() { // Kafka 3 has no ELR
 			return err

@@ -166,6 +166,14 @@ func (q *controllers) follow(a answer) (string, error) {
 		var err error
 		switch {
 		case strings.HasPrefix(step, "Go on only if "): // the disks cannot show more, and neither can this operator
+		case strings.Contains(step, "process.roles=controller"):
+			for _, n := range q.Controllers {
+				err = errors.Join(err, n.dropBrokerRole())
+			}
+		case strings.Contains(step, "Start the brokers only by"): // no replica is stale here; lostQuorum follows the plan for those
+			for _, n := range q.Controllers {
+				err = errors.Join(err, n.restoreBrokerRole())
+			}
 		case strings.HasPrefix(step, "Start "):
 			err = q.startWorstFirst(a, nodesIn(step))
 		case strings.Contains(step, "Only then start"):

@@ -1,9 +1,11 @@
 package kafkatest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os/exec"
 	"slices"
 	"testing"
@@ -35,9 +37,9 @@ func playTrio(t *testing.T, r Release, c *checker, settings map[string]string, h
 
 // runningBrokers returns their addresses.
 func (o *trio) runningBrokers() (addresses []string) {
-	for id := 2; id <= 4; id++ {
-		if o.brokers[id].Running() {
-			addresses = append(addresses, o.brokers[id].address())
+	for _, id := range slices.Sorted(maps.Keys(o.brokers)) {
+		if n := o.brokers[id]; n.Running() {
+			addresses = append(addresses, cmp.Or(n.forClients, n.address()))
 		}
 	}
 	return addresses
@@ -133,8 +135,10 @@ type standing struct {
 type counts struct{ Total, Offline, UnderReplicated, BrokersWithOfflineLogDirectory int }
 
 // standingAt checks the address of a node. The standing is zero if there is no report.
-func (o *trio) standingAt(n *Node) standing {
-	out, _ := exec.Command(o.checker.binary, "check", "-o", "json", "kraft://"+n.address()).Output() // the health is not in the exit status
+func (o *trio) standingAt(n *Node) standing { return o.standingOf("kraft://" + n.address()) }
+
+func (o *trio) standingOf(inputs ...string) standing {
+	out, _ := exec.Command(o.checker.binary, append([]string{"check", "-o", "json"}, inputs...)...).Output() // the health is not in the exit status
 	var document struct{ Traces []standing }
 	if json.Unmarshal(out, &document) != nil || len(document.Traces) != 1 {
 		return standing{}
