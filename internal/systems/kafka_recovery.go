@@ -17,7 +17,7 @@ var kafkaRecovery = &Recovery{
 var KafkaDynamic = &System{Name: Kafka.Name, Manual: Kafka.Manual, Disks: Kafka.Disks, Recovery: &Recovery{Tasks: kafkaDynamicTasks}}
 
 var kafkaTasks = map[Task][]Step{
-	Replace: always(caughtUp, replaceEach+moveMetadata+" Format it: `"+format+"`. Start it."),
+	Replace: always(caughtUp, replaceEach+moveMetadata+" Format it: `"+format+"`. Start it as a controller only."),
 	NoWay:   kafkaNoWay,
 	renewVote: always(
 		"Find its old directory id among the voters: `"+quorumTool+" describe --status`.",
@@ -30,7 +30,7 @@ var kafkaDynamicTasks = map[Task][]Step{
 	Replace: always(
 		caughtUp,
 		replaceEach+"First remove it: `"+quorumTool+" remove-controller --controller-id MEMBER --controller-directory-id ITS-OLD-DIRECTORY-ID`. THEIR-IDS",
-		moveMetadata+" Format it: `"+format+" --no-initial-controllers`. Start it. That makes it an observer.",
+		moveMetadata+" Format it: `"+format+" --no-initial-controllers`. Start it as a controller only. That makes it an observer.",
 		"When it has caught up, make it a voter: `kafka-metadata-quorum.sh --command-config ITS-PROPERTIES --bootstrap-controller CONTROLLER add-controller`.",
 	),
 	NoWay: kafkaNoWay,
