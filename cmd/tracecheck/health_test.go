@@ -75,7 +75,7 @@ func TestHealth(t *testing.T) {
 		{"learner-health.txt --fail-on degraded", 4, `1 may fail.*27374 learner`, "does not answer"},
 		{"controller-back", 0, `server 2 leads`, "3 is away|out of reach since"},
 		{"two-brokers.log", 4, `inconclusive`, "went down"},
-		{"localhost:2379", 2, `check 'etcd://localhost:2379'`, "kafka"},
+		{"localhost:2379", 2, `check etcd://localhost:2379`, "kafka"},
 		{"https://localhost:8501/v1/", 2, `'consul://localhost:8501\?tls=true'`, ""},
 		{"http://root:word@localhost:2379", 2, `etcd://`, "word"},
 		{"vault://localhost", 2, `Vault cannot be asked.*tracecheck check logs/`, ""},
