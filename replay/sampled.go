@@ -38,6 +38,9 @@ func (t *trial) blameHook(f *Finding) {
 	if f.strength == ifComplete {
 		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
 	}
+	if countsVoters := f.Rule == spec.ElectionQuorum || f.Rule == spec.CommitQuorum; countsVoters && t.shown.claims&spec.HasConfig == 0 {
+		causes = append(causes, `if the voters change, add "config" to each state`)
+	}
 	if causes == nil {
 		return
 	}

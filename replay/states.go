@@ -1,13 +1,8 @@
 package replay
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/tracecheck/tracecheck/internal/assume"
-	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
@@ -28,6 +23,7 @@ type recordedStates struct {
 
 	hasLostLine bool     // the run is no longer whole
 	changedAt   spec.Ref // the first state with other voters than the header; 0 if there is none
+	hasChanges  bool     // an entry has shown the configuration that it sets
 	hiddenKept  evidence // what some restart did not show
 
 }
@@ -86,12 +82,17 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 	if a.Kind == spec.Restart {
 		t.announced.Remove(a.Server)
 	}
-	if a.After.Config != 0 && a.After.Config != g.Voters && t.changedAt == 0 {
+	t.hasChanges = t.hasChanges || slices.ContainsFunc(a.Entries, func(e spec.Entry) bool { return e.Config != 0 })
+	if t.changedAt == 0 && hasOtherVoters(g, a.After.Config) {
 		t.changedAt = a.Ref
 		if t.besideCalls {
 			t.messageCheck.VotersChange(a.Ref)
 		}
 	}
+}
+
+func hasOtherVoters(g *spec.Group, c spec.ConfigID) bool {
+	return c != 0 && g.Voters != 0 && !slices.Equal(g.ConfigOf(c).Quorums, g.ConfigOf(g.Voters).Quorums)
 }
 
 // compareState gives a replayed state to the comparison with the replies.
@@ -146,52 +147,6 @@ func (t *trial) isRepeated(f *Finding, isOfCall bool) bool {
 		t.faults = append(t.faults[max(0, len(t.faults)+1-maxFaults):], now)
 	}
 	return false
-}
-
-// silentVoters returns the voters of the header that have no line in a whole run of states, and the other servers that have some.
-func (t *trial) silentVoters() (silent, strangers []string) {
-	g := t.group
-	if !g.Conventions.Holds(conventions.States) || !g.WholeRun || g.Voters == 0 {
-		return nil, nil
-	}
-	for i := range g.Servers() {
-		switch id := spec.ID(i + 1); {
-		case !t.lines.writer(id).acts && g.ConfigOf(g.Voters).IsVoter(id):
-			silent = append(silent, g.NameOf(id))
-		case t.lines.writer(id).acts && !g.Configured(id):
-			strangers = append(strangers, g.NameOf(id))
-		}
-	}
-	return silent, strangers
-}
-
-// guessesOfVoters returns the guess that the header has the right voters, if some of them have no state.
-func (t *trial) guessesOfVoters() assume.List {
-	silent, _ := t.silentVoters()
-	if silent == nil {
-		return nil
-	}
-	return assume.LocalGuess(assume.OwnNames, "the voters without a state have done nothing",
-		"the states of "+prose.List(silent)+` are missing; write the state of each server when it starts, under its name in "voters"`)
-}
-
-// noteStates says how a recording of states was read, and asks about a header that does not fit it.
-func (t *trial) noteStates(s *Summary) {
-	g := t.group
-	if keys := g.Recording.Keys; keys != nil {
-		s.note("reading", strings.Join(keys, ", "))
-	}
-	if keys := g.Recording.Ignored; keys != nil {
-		s.note("unread", "no rule looks at the keys "+strings.Join(keys, ", "))
-	}
-	if g.Conventions.Holds(conventions.CommitQuorum) {
-		s.note("quorum", `a configuration has "commitQuorum", which is outside the proof of Raft, so no commit was checked for its majority`)
-	}
-	if silent, strangers := t.silentVoters(); silent != nil && strangers != nil && s.Doubt.Ref == 0 {
-		s.Doubt.Ref = t.first.Ref()
-		s.Doubt.Why = fmt.Sprintf(`the header names %s, and the states are of %s; write the same names under "voters" as under "server"`,
-			prose.List(silent), prose.List(strangers))
-	}
 }
 
 // callTally returns how often the calls have decided a rule.

@@ -34,6 +34,8 @@ func (m *Machine) tellsKind(e *Entry) {
 	case !placed || !r.watched || e.Index <= r.told:
 	case e.Kind != UnknownEntry && e.Index == r.told+1:
 		r.told = e.Index
+	case m.ofState: // a tail has left a gap
+		r.untold, r.told = e.Index-1, e.Index
 	case m.promisesChanges():
 		r.told = e.Index
 		r.byPromise = true
@@ -52,7 +54,7 @@ func (m *Machine) promisesProposedChanges() bool {
 // lastUntold returns the highest index of a log that may hold a configuration which no line has shown; 0 if there is none.
 func (m *Machine) lastUntold(log Tip) uint64 {
 	if r := m.Lineage.Run(log.Run); r.watched && log.Index <= r.told {
-		return r.untold
+		return min(r.untold, log.Index)
 	}
 	return log.Index
 }

@@ -19,10 +19,11 @@ func (m *Machine) store(s *server, disk *State) {
 
 // storesVote records the vote of a state, if it has one, as being on the disk of s.
 func (m *Machine) storesVote(s *server, c *State) {
-	if v, _ := s.disk.vote(c.CurrentTerm); c.VotedFor == Nil || v.candidate == c.VotedFor || s.lastVote == (ballot{term: c.CurrentTerm, candidate: c.VotedFor}) {
+	vote := ballot{term: c.CurrentTerm, candidate: c.VotedFor}
+	if vote.candidate == Nil || vote == s.lastVote {
 		return
 	}
-	s.lastVote = ballot{term: c.CurrentTerm, candidate: c.VotedFor}
+	s.lastVote = vote
 	s.disk.term.raise(c.CurrentTerm, m.by)
 	m.keepsVote(s, c.CurrentTerm, c.VotedFor)
 }

@@ -25,6 +25,9 @@ type group struct {
 	hasVotes        bool // a state has had the key of a vote
 	hasConfigs      bool // likewise
 	hidesVoters     bool // they change, and no state shows to which
+	hasIndexes      bool // a list of entries has had them
+	hasTails        bool // one has begun after the first entry
+	isAdrift        bool // the lists have no indexes, and no longer begin where their lines say
 	isAhead         bool // the reader of events has not been told of all states
 	forms           []form
 

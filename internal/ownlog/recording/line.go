@@ -266,7 +266,8 @@ func (p *parser) classify() shape {
 	s, step := p.spelling, p.spelling.Event.Step
 	hasVariables := p.has(keyTerm) && p.keys&(keyRole.bit()|keyVote.bit()|keyCommit.bit()|ofLog) != 0
 	isWhole := p.isDocumented(keyServer, keyRole, keyTerm) && p.has(keyCommit) && p.keys&ofLog != 0
-	isState := p.has(keyServer) && hasVariables && !s.IsOfKafka || p.isDocumented(keyServer, keyRole) && !s.IsOfKafka || isWhole
+	isOfServer := p.has(keyServer) && hasVariables || p.isDocumented(keyServer, keyRole)
+	isState := isWhole || isOfServer && !s.IsOfKafka
 	saysMore := step.Topic() == names.OfProcess || slices.ContainsFunc(ofSteps, func(k names.Key) bool { return s.Paths[k] != "" })
 	isBeyondEvents := p.keys&(keyConfig.bit()|ofDisk) != 0
 	p.restarts = step == names.Restart && s.Event.Certainty != names.Likely

@@ -17,7 +17,6 @@ import (
 type shownLog struct {
 	entries    []spec.Entry // each with its index
 	hasIndexes bool         // the line has them too
-	isAdrift   bool         // it has none, and no longer begins where the line says
 
 	text []byte `state:"-"`
 }
@@ -41,7 +40,7 @@ func (r *stateReader) readLog() {
 	switch {
 	case r.has(keyLastIndex):
 		endAt(c, r.index(keyLastIndex), r.numbers[keyLastTerm])
-	case r.has(keyLog):
+	case r.has(keyLog), c.SnapshotIndex > 0 && c.CurrentTerm == 0: // no leader has added to a bootstrapped snapshot
 		endAt(c, 0, 0)
 	case r.has(keyLength) && c.SnapshotIndex == 0:
 		endAt(c, r.length(), r.numbers[keyLastTerm])
@@ -85,17 +84,13 @@ func (r *stateReader) readEntries() {
 	keepsPlace := was.hasIndexes || c.SnapshotIndex == r.s.SnapshotIndex && !r.has(keyLastIndex)
 	rest, hasGrown := strings.CutPrefix(text, strings.TrimSuffix(jsonline.View(was.text), "]"))
 	switch {
-	case !keepsPlace || !hasGrown || len(was.text) == 0 || len(was.entries) == 0:
+	case !keepsPlace, r.g.isAdrift, !hasGrown, len(was.text) == 0, len(was.entries) == 0:
 		r.replaceLog(text)
 	case rest == "]":
 	case rest[0] == ',':
 		r.extendLog(rest)
 	default:
 		r.replaceLog(text)
-	}
-	if was.isAdrift {
-		r.mistakes.WrongValue("", r.paths[keyLog], "a part of the log whose place is unknown",
-			`an "index" in each entry, and "snapshotIndex" and "snapshotTerm" in each state`)
 	}
 	if len(r.mistakes.List) > 0 {
 		was.text = was.text[:0]
@@ -131,11 +126,13 @@ func (r *stateReader) replaceLog(text string) {
 	first, hasIndexes := c.SnapshotIndex+1, len(list) > 0 && list[0].Index != 0
 	switch {
 	case hasIndexes:
-		first, was.isAdrift = list[0].Index, false
+		first = list[0].Index
+		r.g.hasIndexes, r.g.hasTails = true, r.g.hasTails || first > 1
 	case r.paths[keyLastIndex] == keyLastIndex.String():
 		first = max(c.LastIndex, uint64(len(list))) - uint64(len(list)) + 1
-	default:
-		was.isAdrift = was.isAdrift || r.hasDrifted(list)
+	case r.g.isAdrift || r.hasDrifted(list):
+		r.askForPlace()
+		return
 	}
 	r.place(list, first)
 	if len(list) > 1 && list[len(list)-1].Index < first {
@@ -160,7 +157,7 @@ func (r *stateReader) hasDrifted(list []spec.Entry) bool {
 	}
 	mayBeCompacted := !r.has(keySnapshotIndex) && uint64(len(list)) < min(c.CommitIndex, uint64(len(was.entries)))
 	if len(list) == 0 {
-		return mayBeCompacted
+		return mayBeCompacted || r.mayHideSnapshot()
 	}
 	first := list[0]
 	isFirst := func(e spec.Entry) bool { return e.Index != 0 && e.Term == first.Term && e.Hash == first.Hash }
@@ -173,6 +170,26 @@ func (r *stateReader) hasDrifted(list []spec.Entry) bool {
 		return c.SnapshotIndex+uint64(len(list)) != r.s.LastIndex && first.Term <= was.at(c.SnapshotIndex).Term && !isNewCommand(was, first)
 	}
 	return mayBeCompacted || first.HasHash && due.Index != 0 && slices.ContainsFunc(was.entries, isFirst)
+}
+
+// mayHideSnapshot reports whether a snapshot that the line does not show would explain a commit index beside an empty list.
+func (r *stateReader) mayHideSnapshot() bool {
+	c := &r.a.After
+	mayHaveOne := r.s.filled == 0 || r.g.hasTails // it starts with one, or its leader has compacted
+	return !r.has(keySnapshotIndex) && c.CommitIndex > 0 && mayHaveOne
+}
+
+// askForPlace asks where a list begins. Without indexes, no later list of the group can be placed either.
+func (r *stateReader) askForPlace() {
+	r.g.hasTails = true
+	var missing []string
+	if r.g.isAdrift = !r.g.hasIndexes; r.g.isAdrift {
+		missing = append(missing, `an "index" in each entry`)
+	}
+	if !r.has(keySnapshotIndex) {
+		missing = append(missing, `"snapshotIndex" and "snapshotTerm" in each state`)
+	}
+	r.mistakes.WrongValue("", r.paths[keyLog], "a part of the log whose place is unknown", cmp.Or(strings.Join(missing, ", and "), wantedEntry))
 }
 
 func isNewCommand(was *shownLog, e spec.Entry) bool {

@@ -19,7 +19,7 @@ type Comparison struct {
 	highest uint64    // the highest term of any state
 	found   []msgcheck.Finding
 
-	Votes, Acknowledgements spec.Tally
+	Acknowledgements spec.Tally
 }
 
 // server has the states of one.
@@ -201,16 +201,14 @@ func (s *server) mayLackState(r *msgcheck.Agreement) bool {
 }
 
 func (c *Comparison) judge(r *msgcheck.Agreement, book *spec.Book) {
-	s, tally := c.server(r.From), &c.Acknowledgements
-	if r.IsVote {
-		tally = &c.Votes
-	}
+	s := c.server(r.From)
 	switch truth := s.in(r.Term).agrees(r, &book.Lineage); {
-	case truth == spec.Holds:
-		tally.Verified++
-	case truth == spec.Unknown, s.mayLackState(r):
-		tally.Assumed++
-	default:
+	case truth == spec.Fails && !s.mayLackState(r):
 		c.found = append(c.found, s.in(r.Term).finding(r, book))
+	case r.IsVote: // the message check has counted it
+	case truth == spec.Holds:
+		c.Acknowledgements.Verified++
+	default:
+		c.Acknowledgements.Assumed++
 	}
 }

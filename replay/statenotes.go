@@ -1,0 +1,62 @@
+package replay
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file tells the author of a recording of states how it was read, and whether its header fits it.
+
+// silentVoters returns the voters of the header that have no line in a whole run of states, and the other servers that have some.
+func (t *trial) silentVoters() (silent, strangers []string) {
+	g := t.group
+	if !g.Conventions.Holds(conventions.States) || !g.WholeRun || g.Voters == 0 {
+		return nil, nil
+	}
+	for i := range g.Servers() {
+		switch id := spec.ID(i + 1); {
+		case !t.lines.writer(id).acts && g.ConfigOf(g.Voters).IsVoter(id):
+			silent = append(silent, g.NameOf(id))
+		case t.lines.writer(id).acts && !g.Configured(id):
+			strangers = append(strangers, g.NameOf(id))
+		}
+	}
+	return silent, strangers
+}
+
+// guessesOfVoters returns the guess that the header has the right voters, if some of them have no state.
+func (t *trial) guessesOfVoters() assume.List {
+	silent, _ := t.silentVoters()
+	if silent == nil {
+		return nil
+	}
+	return assume.LocalGuess(assume.OwnNames, "the voters without a state have done nothing",
+		"the states of "+prose.List(silent)+` are missing; write the state of each server when it starts, under its name in "voters"`)
+}
+
+// noteStates says how a recording of states was read, and asks about a header that does not fit it.
+func (t *trial) noteStates(s *Summary) {
+	g := t.group
+	if keys := g.Recording.Keys; keys != nil {
+		s.note("reading", strings.Join(keys, ", "))
+	}
+	if keys := g.Recording.Ignored; keys != nil {
+		s.note("unread", "no rule looks at the keys "+strings.Join(keys, ", "))
+	}
+	if g.Conventions.Holds(conventions.CommitQuorum) {
+		s.note("quorum", `a configuration has "commitQuorum", which is outside the proof of Raft, so no commit was checked for its majority`)
+	}
+	if t.changedAt != 0 && !t.hasChanges {
+		s.Cover(Aspect{Topic: "members", Text: "the changes of the voters", Needs: `"config" in each entry that sets one`})
+	}
+	if silent, strangers := t.silentVoters(); silent != nil && strangers != nil && s.Doubt.Ref == 0 {
+		s.Doubt.Ref = t.first.Ref()
+		s.Doubt.Why = fmt.Sprintf(`the header names %s, and the states are of %s; write the same names under "voters" as under "server"`,
+			prose.List(silent), prose.List(strangers))
+	}
+}
