@@ -22,6 +22,7 @@ The keys of the request and the reply are those of Figure 2, in any spelling. Fu
 what each server applies, and which voters it counts. See tracecheck help recorders.`,
 	Shows: spec.ShowsSends,
 	Sniff: sniff,
+	Ahead: jsonline.MatchAhead(steers),
 	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups, headers: new(header.Book)} },
 }
 

@@ -28,6 +28,7 @@ type Plans[P any] struct {
 	missed int        // objects that fit no template since the trie became full
 	spare  P          // for an object whose shape is not learned
 	marker Recorder
+	ahead  map[*template]int // the number of our own template for each of those of [MatchAhead]
 }
 
 // bound is a plan, and where its values come from.
@@ -90,7 +91,7 @@ func (p *Plans[P]) hasRoom() bool {
 		return true
 	}
 	if p.missed++; p.missed == patience {
-		p.trie, p.known, p.missed = trie{}, nil, 0
+		p.trie, p.known, p.ahead, p.missed = trie{}, nil, nil, 0
 	}
 	return false
 }

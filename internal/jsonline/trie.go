@@ -50,6 +50,7 @@ type node struct {
 // template says which hole goes into which field.
 type template struct {
 	number         int
+	holes          int
 	numbers, texts []assignment
 }
 
@@ -217,7 +218,7 @@ func (t *trie) fill(with *template, base unsafe.Pointer) {
 
 // insert adds the template of a line, and reports whether it is new. The trie keeps the line.
 func (t *trie) insert(line string, holes []hole, number int) bool {
-	learned := &template{number: number}
+	learned := &template{number: number, holes: len(holes)}
 	n, before, from := &t.root, noHole, 0
 	for k, h := range holes {
 		n = t.follow(n, before, line[from:h.start])

@@ -58,9 +58,6 @@ var workloads = []workload{
 	{"Consul, three in journalctl", 300, logs(consul, 3, journal), conforms},
 	{"etcd, gzip", 300, logs(etcd, 1, gzipped), conforms},
 	{"a directory of small traces", 30, smallTraces, conforms},
-	{"your own RPCs", 75, ownCalls, conforms},
-	{"your own states, with the end of the log", 75, ownStates(endOfLog), conforms},
-	{"your own states, with the whole log", 75, ownStates(wholeLog), conforms},
 	{"--spec", 10, lockServer, conforms},
 }
 

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 )
@@ -37,7 +38,11 @@ func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 		to = &guard{control: buildControl(dir)}
 	}
 	// A child's peak memory starts at that of its parent. So run the commands while we are small.
-	for _, w := range allWorkloads() {
+	large := allWorkloads()
+	if guarding {
+		large = slices.Concat(large, ownWorkloads())
+	}
+	for _, w := range large {
 		if rows.MatchString(w.name) {
 			p := w.prepare(dir)
 			to.workload(w, p)
@@ -45,6 +50,7 @@ func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 		}
 	}
 	if t, ok := to.(tables); ok { // the guard does not take the time for these
+		fmt.Printf("%s\n\n", measureOwn(dir, rows).RenderMarkdown())
 		for _, w := range routed() {
 			if rows.MatchString(w.name) {
 				t.route(w, dir)

@@ -63,7 +63,8 @@ func lockServer(folder string, size int) []string {
 	return []string{"--spec", "samples/spec/lock-server/LockServer.tla"}
 }
 
-// ownTrace writes a synthetic run of three servers, in which one leader commits entry after entry. lines returns those of one entry.
+// ownTrace writes a synthetic run of three servers, in which one leader commits entry after entry. lines returns those of one entry,
+// or nothing to end the run.
 func ownTrace(election string, lines func(index int) string) func(folder string, size int) []string {
 	return func(folder string, size int) []string {
 		written := 0
@@ -72,7 +73,9 @@ func ownTrace(election string, lines func(index int) string) func(folder string,
 		fmt.Fprintln(out, `{"tracecheck": 1, "voters": ["a", "b", "c"], "wholeRun": true}`)
 		fmt.Fprint(out, election)
 		for index := 1; written < size; index++ {
-			fmt.Fprint(out, lines(index))
+			if must(fmt.Fprint(out, lines(index))) == 0 {
+				break
+			}
 		}
 		return nil
 	}
@@ -94,15 +97,19 @@ func ownCalls(folder string, size int) []string {
 
 // ownStates has the state after each step. log returns the keys for a log of some length.
 func ownStates(log func(length int) string) func(folder string, size int) []string {
+	return ownTrace(linesOfStates(log))
+}
+
+func linesOfStates(log func(length int) string) (election string, ofEntry func(index int) string) {
 	state := func(server, role string, commit, length int) string {
 		return fmt.Sprintf(`{"server": %q, "term": 1, "voted_for": "a", "state": %q, "commit_index": %d, %s}`+"\n", server, role, commit, log(length))
 	}
 	followers := func(commit, length int) string {
 		return state("b", "FOLLOWER", commit, length) + state("c", "FOLLOWER", commit, length)
 	}
-	return ownTrace(state("a", "CANDIDATE", 0, 0)+followers(0, 0)+state("a", "LEADER", 0, 0), func(index int) string {
+	return state("a", "CANDIDATE", 0, 0) + followers(0, 0) + state("a", "LEADER", 0, 0), func(index int) string {
 		return state("a", "LEADER", index-1, index) + followers(index-1, index) + state("a", "LEADER", index, index)
-	})
+	}
 }
 
 func endOfLog(length int) string {

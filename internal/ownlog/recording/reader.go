@@ -297,10 +297,10 @@ func Ahead(a *adapters.Adapter) ingest.Parser {
 		switch sample := records[len(records)-1].Data; { // a wrong choice only costs time
 		case bytes.Contains(sample, []byte(`"action"`)):
 			return a.Ahead(records, memory)
-		case bytes.Contains(sample, []byte(`"role"`)):
-			return unmappedFormat.Ahead(records, memory)
+		case bytes.Contains(sample, []byte(`"to"`)):
+			return rpc.Adapter.Ahead(records, memory)
 		}
-		return memory
+		return unmappedFormat.Ahead(records, memory)
 	}
 }
 
