@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/judge"
+	"github.com/tracecheck/tracecheck/internal/stall"
 	"github.com/tracecheck/tracecheck/replay/internal/holdings"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
@@ -62,6 +63,11 @@ type Summary struct {
 
 	Hazards  []Hazard    // they change no verdict
 	Unproved assume.List `state:"-"` // what must be true, beside the rules, for the steps to be safe
+
+	// Stalls are the waits that are open at the end of a recording, and TestResult is its last [spec.Call.TestResult]. Neither
+	// changes the verdict.
+	Stalls     []stall.Stall `state:"-"`
+	TestResult string        `state:"-"`
 
 	// Notes say how the trace was read, and what its header could change.
 	Notes []Note
@@ -215,6 +221,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 		t.noteDeclarations(s)
 	}
 	t.noteHazards(s, c.options.Skip)
+	t.noteStalls(s)
 	t.noteDropped(s)
 	t.coverOutdated(s)
 	t.coverUnfetched(s)

@@ -23,6 +23,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.printf("%s: %s%s: %s\n", r.verdict(), r.emergency(), r.shortName(o)+r.besideLogs(), r.afterEmergency())
 	w.skipped(r.Use)
 	w.hazards(r)
+	w.stalls(r)
 	if r.Short(o) {
 		w.opening(r.ending())
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
@@ -137,10 +138,10 @@ func (r *Report) Short(o TextOptions) bool {
 func headline(r *Report) string {
 	gravest := cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers())
 	if !r.mayReassure() || r.Summary.Verdict == replay.Loss { // the outcome is worse than any state
-		return joinClauses(gravest, outcome(r), r.worstOfState(), r.worstIncident(true)) + r.ofModule()
+		return joinClauses(gravest, outcome(r), r.worstOfState(), r.worstIncident(true)) + r.ofModule() + r.howItEnds()
 	}
 	state := r.worstOfState()
-	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r), r.countOfUnseen()) + r.ofModule()
+	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r), r.countOfUnseen()) + r.ofModule() + r.howItEnds()
 }
 
 // ofModule adds what the built-in specification says, if it was asked.

@@ -114,3 +114,15 @@ func TestARoleWithoutANameFailsAtOnce(t *testing.T) {
 	require.True(t, failedAtOnce)
 	require.Contains(t, test.Said(), "the role 2 has no name")
 }
+
+func TestAStallIsLoggedAndFailsNoTest(t *testing.T) {
+	test := probe.Run(t, t.Name(), func(t testing.TB) {
+		rec := rpcrecorder.New(t, "a", "b", "c")
+		rec.Call("a", "b", voteArgs{Term: 1}, answer{1, true})
+		for range 40 {
+			rec.Call("a", "b", appendArgs{Term: 1, Entries: []entry{{1, 7}}}, answer{1, true})
+		}
+	})
+	require.False(t, test.Failed(), test.Said())
+	require.Contains(t, test.Said(), "stall: server a has not committed entry 1")
+}

@@ -68,6 +68,14 @@ type Call struct {
 	// network: "silent", "behind" or "snapshot". StuckWhy says it in a sentence, or is empty.
 	Stuck, StuckWhy string
 
+	// LockedAt is set if the line says that the server of its action has held its lock for long. It is where the lock was taken,
+	// as in "raft.go:52". Unblocked: the line says that it was released after all.
+	LockedAt  string
+	Unblocked bool
+
+	// TestResult is set if the line says that the recorded test has "started", "passed" or "failed".
+	TestResult string
+
 	// Applies: the line shows no message, and its action has the Index, Entries and Hash of an [Apply].
 	// Configures: its action has the configuration that its server uses from now on, and the Index and Term of that entry.
 	Applies, Configures bool

@@ -17,6 +17,12 @@ func Describe(g *spec.Group, c *spec.Call) string {
 		return "Crash " + c.Crash
 	case c.Stuck != "":
 		return "Stuck " + c.Stuck
+	case c.LockedAt != "":
+		return "Blocked " + c.LockedAt
+	case c.Unblocked:
+		return "Unblocked"
+	case c.TestResult != "":
+		return "Test " + c.TestResult
 	case c.Applies:
 		return "Applied"
 	case c.Configures:

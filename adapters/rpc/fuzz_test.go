@@ -34,9 +34,9 @@ func FuzzCalls(f *testing.F) {
 			if d.Decode(&ingest.Record{Data: []byte(line)}, &a).Verdict != adapters.Checked {
 				continue
 			}
-			if call := a.Own.(*spec.Call); call.Unfinished == "" {
+			if call := a.Own.(*spec.Call); call.Unfinished+call.TestResult == "" {
 				require.NotEqual(t, spec.Nil, a.Server)
-				require.True(t, call.Restart || call.Applies || call.Configures || call.Stuck != "" || call.Crash != "" || a.Message.To != spec.Nil)
+				require.True(t, call.Restart || call.Applies || call.Configures || call.Unblocked || call.Stuck+call.LockedAt != "" || call.Crash != "" || a.Message.To != spec.Nil)
 			}
 			a.Ref = spec.Ref(i + 1)
 			c.Step(&a)

@@ -18,6 +18,10 @@ func (w *Watcher) call(g *spec.Group, a *spec.Action, c *spec.Call) {
 	w.answers++
 	w.lastAnswer = a.Ref
 	w.hear(reply.From, a.Ref)
+	mayAccept := reply.Success || reply.Has&spec.MsgSuccess == 0
+	if reply.Type == spec.AppendEntriesResponse && mayAccept {
+		w.servers[reply.From].end(Rejects, RepeatsSnapshot)
+	}
 	term := request.Term
 	if request.Type == spec.NoMessage {
 		w.separateReplies, term = true, reply.Term
@@ -95,17 +99,20 @@ func (w *Watcher) followerAnswers(g *spec.Group, c *spec.Call, at spec.Ref) {
 }
 
 func (s *server) reject(probe int64, at spec.Ref) {
+	if s.waits[Rejects].calls == 0 {
+		s.probes = 0
+	}
+	s.probes++
 	s.sinceLower++
-	if s.waits[Rejects].calls == 0 || probe < s.lowestProbe {
+	if s.probes == 1 || probe < s.lowestProbe {
 		s.lowestProbe, s.sinceLower = probe, 0
 	}
 	s.waits[Rejects].extend(at)
-	s.Backtracks = s.sinceLower < s.waits[Rejects].calls/2
+	s.Backtracks = s.sinceLower < s.probes/2
 }
 
 func (w *Watcher) accept(g *spec.Group, c *spec.Call, at spec.Ref) {
 	follower := &w.servers[c.Reply.From]
-	follower.end(Rejects, RepeatsSnapshot)
 	matched := lastIndexOf(&c.Request)
 	if c.Request.Type == spec.NoMessage {
 		matched = int64(c.Reply.Match)

@@ -19,20 +19,20 @@ type Stall struct {
 	Advice        string // whole sentences about its usual causes
 }
 
-// Stalls returns the waits that are open now, at most one for each server and one for the elections.
+// Stalls returns the waits that are open now, at most one for each server and then one for the elections.
 func (w *Watcher) Stalls(g *spec.Group) (all []Stall) {
-	if r := &w.reign; r.campaigns.calls >= patience {
-		name := g.NameOf(r.candidate)
-		all = append(all, Stall{
-			Group: g.Name, Server: name, Stage: Leader, First: r.campaigns.first, Last: r.campaigns.last,
-			Seen:   fmt.Sprintf("vote requests of %s were answered, the last for server %s, and nobody has won", prose.Plural(r.campaigns.calls, "term"), name),
-			Advice: "Look at " + CauseOfLostElections(r.voteGranted) + ". Cut links that leave no majority would look the same.",
-		})
-	}
 	for id := 1; id < len(w.servers); id++ {
 		if stall, ok := w.stallOf(g, spec.ID(id)); ok {
 			all = append(all, stall)
 		}
+	}
+	if r := &w.reign; r.campaigns.calls >= patience {
+		name := g.NameOf(r.candidate)
+		all = append(all, Stall{
+			Group: g.Name, Server: name, Stage: Leader, First: r.campaigns.first, Last: r.campaigns.last,
+			Seen:   fmt.Sprintf("server %s is the last candidate of %s in which voters answered and no leader appeared", name, prose.Plural(r.campaigns.calls, "term")),
+			Advice: "Look at " + CauseOfLostElections(r.voteGranted) + ". Cut links that leave no majority would look the same.",
+		})
 	}
 	return all
 }

@@ -43,8 +43,10 @@ type server struct {
 	showsCommit, showsLastApplied bool
 	lastIndex, lastApplied        int64
 
-	lowestProbe int64 // of the requests that it has rejected in a row
-	sinceLower  int   // how many of them came after that one
+	// The requests of the current leader that it has rejected in a row.
+	probes      int
+	lowestProbe int64 // their lowest prevLogIndex
+	sinceLower  int   // how many came after that one
 }
 
 // wait counts the answered calls that a symptom has lasted.
@@ -81,9 +83,6 @@ func (s *server) apply(index int64) {
 		s.end(DoesNotApply)
 	}
 }
-
-// ExpectApplied says that the recorder writes a line for each applied entry, even if none has come yet.
-func (w *Watcher) ExpectApplied() { w.showsApplied = true }
 
 // See takes an action that shows a state, or has a [spec.Call].
 func (w *Watcher) See(g *spec.Group, a *spec.Action) {
@@ -126,6 +125,9 @@ func (w *Watcher) restart(a *spec.Action) {
 }
 
 func (w *Watcher) state(a *spec.Action) {
+	if a.Kind == spec.Restart {
+		w.restart(a)
+	}
 	s, state := &w.servers[a.Server], &a.After
 	w.hear(a.Server, a.Ref)
 	if state.Role == spec.Leader {
@@ -167,6 +169,7 @@ func (w *Watcher) elect(leader spec.ID, term uint64) {
 	for id := range w.servers {
 		s := &w.servers[id]
 		s.Leads, s.Offered, s.Matched, s.Committable = false, 0, 0, 0
+		s.probes = 0
 		s.end(Lags, DoesNotCommit)
 	}
 	w.servers[leader].Leads = true

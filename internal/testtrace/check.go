@@ -2,6 +2,7 @@ package testtrace
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check"
@@ -41,7 +42,13 @@ func judge(path string, log func(...any)) (short bool, err error) {
 	}
 	run.add(r)
 	err = report.Err(reports)
-	if err != nil && understood && len(r.Findings) == 0 {
+	short = err != nil && understood && len(r.Findings) == 0
+	if err == nil || short { // otherwise the error has them
+		for _, s := range r.Summary.Stalls {
+			log(fmt.Sprintf("the run ends in a stall: %s (line %d to line %d). %s", s.Seen, r.Place(s.First).Line, r.Place(s.Last).Line, s.Advice))
+		}
+	}
+	if short {
 		return true, nil
 	}
 	return false, err

@@ -65,6 +65,7 @@ function head() {
     link.addEventListener("click", () => { view("story"); select(k); });
     return make("li", {}, link, make("span", {}, text));
   }));
+  $("head").append(...(report.stalls ?? []).map(({ message }) => make("li", {}, make("span", { className: "timeless" }, `Stall: ${message}`))));
   const notable = (report.unexplained ?? []).filter(({ ordinary }) => !ordinary).slice(0, 3);
   $("head").append(...notable.map(({ text }) => make("li", {}, make("span", { className: "timeless" }, `Unexplained: ${text}.`))));
   const steps = [report.quorum?.next, report.story?.next].filter(Boolean);

@@ -21,7 +21,7 @@ func IsOfCalls(line gjson.Result) bool {
 		switch simple := Simple(name.Str); simple {
 		case "to", "receiver", "dst", "dest":
 			hasReceiver = true
-		case "restart", "crash", "stuck", "unfinished":
+		case "restart", "crash", "stuck", "unfinished", "blocked", "unblocked", "testresult":
 			isAdded = isAdded || !v.IsBool()
 		case "applied", "config":
 			isAdded = isAdded || v.IsObject()

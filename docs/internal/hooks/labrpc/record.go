@@ -4,10 +4,14 @@ package labrpc
 // trace outlives a tester that dies. Save it as labrpc/record.go in a copy of the lab; tracecheck help recorders has the other steps.
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"reflect"
+	"runtime"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,6 +22,7 @@ import (
 type trace struct {
 	*os.File
 	servers map[int]*instance // the latest instance of each
+	ended   bool
 }
 
 // instance is a server from its start until the tester kills it.
@@ -54,6 +59,10 @@ func Record(t *testing.T, ends []*ClientEnd, me int) {
 		}
 		traces[t] = &trace{File: file, servers: map[int]*instance{}}
 		write(traces[t], object{"tracecheck": 1, "voters": voters, "wholeRun": true})
+		write(traces[t], object{"testResult": "started"}) // it stays the last one if the tester dies
+		// This shows that applied entries have lines, even if the applier never delivers one.
+		write(traces[t], object{"server": me, "applied": object{"index": 0}})
+		t.Cleanup(func() { recordResult(t) })
 	}
 	if old := traces[t].servers[me]; old != nil {
 		old.killed = true
@@ -64,6 +73,18 @@ func Record(t *testing.T, ends []*ClientEnd, me int) {
 		instances[end], receivers[end] = in, to
 	}
 	write(in.trace, object{"restart": me})
+}
+
+func recordResult(t *testing.T) {
+	result := "passed"
+	// A test that panics is marked as failed only after its cleanup.
+	if t.Failed() || bytes.Contains(debug.Stack(), []byte("\npanic(")) {
+		result = "failed"
+	}
+	recording.Lock()
+	defer recording.Unlock()
+	traces[t].ended = true
+	write(traces[t], object{"testResult": result})
 }
 
 // DeleteServer sets the instance aside before the tester copies its disk. It may run on, but it is no longer the server.
@@ -144,13 +165,23 @@ type Mutex struct {
 	sync.RWMutex
 	turns  int32 // odd while it is held
 	record func()
+
+	// The lock named recording guards these.
+	owner    *instance
+	holders  int        // more than one only for readers
+	takenAt  time.Time  // by the latest of them
+	takenBy  [2]uintptr // its caller is there too, since many wrap Lock in a method
+	reported bool       // a line says that it is blocked
 }
+
+// lockPatience is how long a lock may be held before a line says so.
+const lockPatience = 2 * time.Second
 
 // Watch records the state now, and then whenever the lock is released. Call it in Make, after readPersist and before any goroutine.
 func (m *Mutex) Watch(peers []*ClientEnd, state func() State) {
 	recording.Lock()
 	in, last := instances[peers[0]], ""
-	in.mutex = m
+	in.mutex, m.owner = m, in
 	recording.Unlock()
 	m.record = func() {
 		s, role := state(), "follower"
@@ -179,11 +210,72 @@ func (m *Mutex) Watch(peers []*ClientEnd, state func() State) {
 		}
 	}
 	m.record()
+	go func() {
+		for m.reportIfBlocked() {
+			time.Sleep(lockPatience / 10)
+		}
+	}()
+}
+
+// reportIfBlocked writes its line at once, because a deadlock often hangs the tester too. It returns false once the instance has ended.
+func (m *Mutex) reportIfBlocked() bool {
+	recording.Lock()
+	defer recording.Unlock()
+	if m.owner.killed || m.owner.trace.ended {
+		return false
+	}
+	if m.holders > 0 && !m.reported && time.Since(m.takenAt) >= lockPatience {
+		m.reported = true
+		write(m.owner.trace, object{"blocked": m.owner.me, "lockedAt": placeOf(m.takenBy[:])})
+	}
+	return true
+}
+
+func placeOf(callers []uintptr) string {
+	frames := runtime.CallersFrames(callers)
+	frame, _ := frames.Next()
+	place := fmt.Sprintf("%s:%d in %s", filepath.Base(frame.File), frame.Line, filepath.Base(frame.Function))
+	if caller, _ := frames.Next(); filepath.Dir(caller.File) == filepath.Dir(frame.File) {
+		place += fmt.Sprintf(", called from %s:%d", filepath.Base(caller.File), caller.Line)
+	}
+	return place
+}
+
+func (m *Mutex) noteTaken() {
+	var callers [2]uintptr
+	runtime.Callers(3, callers[:])
+	recording.Lock()
+	defer recording.Unlock()
+	m.holders++
+	m.takenAt, m.takenBy = time.Now(), callers
+}
+
+func (m *Mutex) noteReleased() {
+	recording.Lock()
+	defer recording.Unlock()
+	m.holders--
+	if m.reported && m.holders == 0 {
+		m.reported = false
+		write(m.owner.trace, object{"unblocked": m.owner.me})
+	}
+}
+
+// RLock is no step, but it can block the server too.
+func (m *Mutex) RLock() {
+	m.RWMutex.RLock()
+	m.noteTaken()
+}
+
+// RUnlock undoes RLock.
+func (m *Mutex) RUnlock() {
+	m.noteReleased()
+	m.RWMutex.RUnlock()
 }
 
 // Lock begins a step.
 func (m *Mutex) Lock() {
 	m.RWMutex.Lock()
+	m.noteTaken()
 	atomic.AddInt32(&m.turns, 1)
 }
 
@@ -193,6 +285,7 @@ func (m *Mutex) Unlock() {
 		m.record()
 	}
 	atomic.AddInt32(&m.turns, 1)
+	m.noteReleased()
 	m.RWMutex.Unlock()
 }
 

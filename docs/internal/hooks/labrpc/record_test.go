@@ -1,7 +1,10 @@
 package labrpc
 
 import (
+	"fmt"
 	"os"
+	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck"
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 type voteArgs struct{ Term, LastLogIndex, LastLogTerm int }
@@ -111,6 +116,45 @@ func TestAReplyWaitsForTheStateOfItsSender(t *testing.T) {
 	text, err := os.ReadFile(traces[t].Name())
 	require.NoError(t, err)
 	assert.Regexp(t, `"server":1,"term":1,"votedFor":0}\n.*"VoteGranted":true`, string(text))
+}
+
+// summary returns the report on the folder, whose verdict must be a pass.
+func summary(t *testing.T) string {
+	o, err := check.NewOptions("", "", false)
+	require.NoError(t, err)
+	reports, err := check.Files([]string{"traces"}, o)
+	require.NoError(t, err)
+	require.NoError(t, report.Err(reports))
+	var text strings.Builder
+	require.NoError(t, report.Summary(&text, reports[0], report.TextOptions{}))
+	return text.String()
+}
+
+func TestALockIsReportedUntilItIsReleased(t *testing.T) {
+	l := newLab(t)
+	require.True(t, l.servers[0].campaign(0, 1))
+	mu := &l.servers[1].mu
+	_, _, line, _ := runtime.Caller(0)
+	mu.Lock()
+	recording.Lock()
+	mu.takenAt = mu.takenAt.Add(-lockPatience)
+	recording.Unlock()
+	mu.reportIfBlocked()
+	assert.Contains(t, summary(t), "its test did not end; it ends in a stall: server 1 holds its lock")
+	assert.Contains(t, summary(t), fmt.Sprintf("took at record_test.go:%d", line+1))
+
+	mu.Unlock()
+	recordResult(t)
+	assert.NotRegexp(t, "stall|its test", summary(t))
+}
+
+func TestAPanicIsRecordedAsAFailure(t *testing.T) {
+	require.True(t, newLab(t).servers[0].campaign(0, 1))
+	require.Panics(t, func() {
+		defer recordResult(t)
+		panic("index out of range")
+	})
+	assert.Contains(t, summary(t), "its test failed")
 }
 
 func TestTheFolderShowsALostTermAndReplicasThatDiffer(t *testing.T) {
