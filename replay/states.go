@@ -138,7 +138,8 @@ func (t *trial) isRepeated(f *Finding, isOfCall bool) bool {
 		isSamePlace := known.term == f.Term && (known.server == f.Server || f.Rule.Invariant() && !f.Rule.Topics.HasAny(ofVotes))
 		isSecondVote := isOfCall && f.Rule == spec.OneVotePerTerm // both an earlier reply and a state may contradict it
 		isNoWeaker := !known.isOpen || f.Open
-		return isSameRule && isSamePlace && isNoWeaker && (known.isOfCall != isOfCall || isSecondVote)
+		isOtherEvidence := known.isOfCall != isOfCall || isSecondVote
+		return isSameRule && isSamePlace && isNoWeaker && isOtherEvidence
 	}
 	if slices.ContainsFunc(t.faults, isSame) {
 		return true

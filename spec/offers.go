@@ -70,7 +70,8 @@ func (m *Machine) installsOffered(s *server, index, term uint64) {
 // coversCommitted checks that a new snapshot which a line shows holds only committed entries. A server may store a
 // leader's snapshot before it moves its commit index, and a restart may leave the commit index behind its own.
 func (m *Machine) coversCommitted(s *server, index uint64) {
-	if index <= s.commitBeforeRestart || m.outlivedCommit(s, index) || m.wasOffered(s, index, 0) != Fails {
+	mayBeOffered := !m.ofState && m.wasOffered(s, index, 0) != Fails // for a state, see [Machine.mayHaveLoadedSnapshot]
+	if index <= s.commitBeforeRestart || m.outlivedCommit(s, index) || mayBeOffered {
 		return
 	}
 	if m.mayBeCommitted(s, index) == Fails {

@@ -31,7 +31,7 @@ var classics = map[string]classic{
 	}},
 	"false-ack": {AcknowledgesWholeLog, func(_ *cluster, e *step) bool { return e.accepts() && e.sent[0].Match > e.matched() }},
 	"prev-unchecked": {PrevTermIgnored, func(_ *cluster, e *step) bool {
-		return e.accepts() && len(e.got.Entries) > 0 && !e.before.holds(position{e.got.PrevLogIndex, e.got.PrevLogTerm})
+		return e.accepts() && !e.before.holds(position{e.got.PrevLogIndex, e.got.PrevLogTerm})
 	}},
 	"stale-truncation": {AlwaysTruncates, func(_ *cluster, e *step) bool {
 		return e.accepts() && e.after.lastIndex() < e.before.lastIndex() && e.before.holds(e.after.last())

@@ -37,6 +37,9 @@ type cell struct {
 	omitted bool // the list of some run has left the bug out
 }
 
+// isUnproven reports whether the way claims to show the bug, and no run has shown it. The short test goes on until one has.
+func (c cell) isUnproven() bool { return c.omitted && c.found == 0 }
+
 // A pass must name each bug that has acted, and a bug that the list leaves out must be found.
 func TestAPassNamesTheBugThatHasActed(t *testing.T) {
 	table := map[string][]cell{}
@@ -45,7 +48,7 @@ func TestAPassNamesTheBugThatHasActed(t *testing.T) {
 		table[b.ID] = cells
 		t.Run(b.ID, func(t *testing.T) {
 			require.Contains(t, classics, b.ID)
-			for seed, acted := uint64(0), 0; acted < runs(); seed++ {
+			for seed, acted := uint64(0), 0; acted < runs() || acted < runsOfBug && slices.ContainsFunc(cells, cell.isUnproven); seed++ {
 				require.Less(t, seed, uint64(2000), "the bug hardly ever acts")
 				c := classics[b.ID].run(t, seed)
 				if c == nil {
@@ -65,7 +68,7 @@ func TestAPassNamesTheBugThatHasActed(t *testing.T) {
 				}
 			}
 			for i, w := range ways {
-				assert.False(t, !testing.Short() && cells[i].omitted && cells[i].found == 0, "%s: the list leaves the bug out, but no run shows it", w.name)
+				assert.False(t, cells[i].isUnproven(), "%s: the list leaves the bug out, but no run shows it", w.name)
 			}
 		})
 	}

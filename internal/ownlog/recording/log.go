@@ -37,6 +37,9 @@ func (r *stateReader) readLog() {
 	if r.has(keySnapshotIndex) && max(r.numbers[keySnapshotIndex], r.numbers[keySnapshotTerm]) > 0 {
 		c.SnapshotIndex, c.SnapshotTerm = r.index(keySnapshotIndex), r.numbers[keySnapshotTerm]
 	}
+	if c.SnapshotIndex == 0 {
+		c.SnapshotTerm = 0
+	}
 	switch {
 	case r.has(keyLastIndex):
 		endAt(c, r.index(keyLastIndex), r.numbers[keyLastTerm])

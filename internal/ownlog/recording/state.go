@@ -257,6 +257,9 @@ func (r *stateReader) filled() keys {
 	if len(r.s.log.entries) == 0 {
 		all &^= keyLog.bit()
 	}
+	if c.SnapshotIndex == 0 {
+		all &^= keySnapshotTerm.bit()
+	}
 	if c.Config == 0 {
 		all &^= keyConfig.bit()
 	}
