@@ -73,10 +73,11 @@ var additions = []addition{
 	{acknowledgements, "each acknowledgement of a follower, with its matchIndex", "", ""},
 	{snapshots, "each snapshot that a follower installs, with its index", "", ""},
 	{restartLines, "a line for each restart", "", ""},
+	{heartbeats, "the answer to each heartbeat", "", ""},
 }
 
 // ofStates is what the states of a whole run show, with the keys that the hooks' examples have.
-const ofStates = ^(acknowledgements | snapshots | applies)
+const ofStates = ^(acknowledgements | snapshots | applies | heartbeats)
 
 // Next returns the next step, or "" if nothing that could be added would show one of the bugs.
 func (u *Unseen) Next() string {
@@ -92,6 +93,8 @@ func (u *Unseen) Next() string {
 	switch {
 	case how == "" && u.lacksOffers():
 		return "record the RPCs too, which show the log that each candidate offers (tracecheck help recorders)"
+	case how == "" && u.way == viaStates && !u.hasCalls && u.shown.has(everyStep):
+		return "record the RPCs too, so that each reply is compared with the states (tracecheck help recorders)"
 	case how == "" && ofOtherWay == 0:
 		return ""
 	case how == "", u.way == viaCalls && ofOtherWay > gain:

@@ -36,7 +36,7 @@ func Bugs() []Bug {
 		{"old-term-commit", ofCommits, "commits an entry of an earlier term by counting its copies, as in Figure 8", rules(spec.CommitCurrentTerm),
 			everyStep | commits | copies | extents | entryTerms | exactLogs},
 		{"false-ack", ofHoldings, "acknowledges more than it has checked or stored", rules(spec.AckMatchesLog), acknowledgements | logs | exactLogs},
-		{"prev-unchecked", ofHoldings, "accepts entries without comparing the one before", rules(spec.PrevMatch), ofFollowers | entries | exactLogs},
+		{"prev-unchecked", ofHoldings, "accepts entries without comparing the one before", rules(spec.PrevMatch), ofFollowers | entries | exactLogs | heartbeats},
 		{"stale-truncation", ofHoldings, "drops entries on a late request", rules(spec.TruncateNeedsConflict), ofFollowers | exactLogs},
 		{"commit-uncapped", ofHoldings, "as a follower, commits beyond what the request has matched, and so an entry that its leader lacks", rules(spec.FollowerCommitMatched), ofFollowers | followerCommits | leaderLogs},
 		{"commit-falls", ofHoldings, "lowers its commit index", rules(spec.CommitMonotonic), everyStep | followerCommits | restartLines},

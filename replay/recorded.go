@@ -33,6 +33,7 @@ const (
 	exactLogs
 	extents
 	restartLines
+	heartbeats
 )
 
 func (e evidence) has(all evidence) bool { return e&all == all }
@@ -126,6 +127,7 @@ func (t *trial) evidence() evidence {
 		all |= (votes | ballots).when(t.shown.claims&spec.HasVote != 0) | leaderTerms | (leaderLogs | exactLogs).when(all.has(logs))
 		all &^= t.hiddenKept
 	}
+	all |= heartbeats.when(!g.OfStates || t.comparesEachReply())
 	if t.hasCalls() && !countsAll {
 		all = all&^logs | t.evidenceOfCalls()
 	} else if t.hasCalls() {

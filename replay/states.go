@@ -160,3 +160,8 @@ func (t *trial) callTally(r *spec.Rule) spec.Tally {
 	}
 	return t.messageCheck.Tally(r)
 }
+
+// comparesEachReply reports whether each accepted request was compared with the states. No state shows an accepted heartbeat.
+func (t *trial) comparesEachReply() bool {
+	return t.replies != nil && t.replies.Acknowledgements.Verified > 0 && t.replies.Acknowledgements.Assumed == 0
+}

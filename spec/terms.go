@@ -71,6 +71,9 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 			deed = "is"
 		}
 		b.Message = sprintf("server %s %s in term %d; it had been in term %d, and others have acted on that", m.Name(s.id), deed, term, lo.N)
+		if m.ofState { // no state shows who has heard of the term
+			b.Message = sprintf("server %s %s in term %d; it had been in term %d, which a restart must keep", m.Name(s.id), deed, term, lo.N)
+		}
 		m.because(b, lo.By, sprintf("term %d", lo.N))
 		m.because(b, s.rolesBy, "")
 		b.Allowed = sprintf("a term of at least %d", lo.N)

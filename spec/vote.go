@@ -81,8 +81,11 @@ func (m *Machine) claimVote(s *server, c *State) {
 		was, _ := s.vote.one()
 		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term", m.Name(s.id), m.Name(candidate), term, m.Name(was))
 		if rule == RestartKeepsVote {
-			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term, and %s has seen it",
-				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate), m.Name(given.candidate))
+			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
+				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
+			if !m.ofState { // no state shows that a vote has arrived
+				b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
+			}
 			b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
 			m.because(b, s.rolesBy, "")
 		}
