@@ -14,7 +14,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// takeLive takes the inputs of the live job out of a list. The job is nil if there are none. A single log in a pipe is
+// takeLive takes the inputs of the live job out of a list. The job is nil if there are none. A long log in a fast pipe is
 // none either: it is read as a file is, in one pass.
 func (b *Batch) takeLive(inputs []*input) (job *live.Job, rest []*input, err error) {
 	isLive := func(in *input) bool {

@@ -64,7 +64,10 @@ func TestUncovered(t *testing.T) {
 func TestLinesRunTogether(t *testing.T) {
 	file := logsIn(t, wipedVoter)[0]
 	file.Text = bytes.ReplaceAll(file.Text, []byte("\n"), []byte(`\n`))
-	assert.Contains(t, Reader(bytes.NewReader(file.Text), "log", Options{}).Incomplete, "several lines of a log stand in this one")
+	r := Reader(bytes.NewReader(file.Text), "log", Options{})
+	assert.Equal(t, 3, r.ExitCode())
+	require.NotEmpty(t, r.Findings)
+	assert.Contains(t, r.Findings[0].Message, "it has several lines of the log")
 }
 
 // TestNodesOfReplicas: each node has another id in each range, and only the logs of all show the two leaders.
@@ -127,4 +130,18 @@ func TestClockAheadAfterRestart(t *testing.T) {
 	before, after := without(files, 50, 100, "")[0], without(files, 0, 50, "")[:1]
 	files[0].Text = append(before.Text, inputtest.ClockOff(0, 6*time.Hour).Write(after)[0].Text...)
 	assert.Contains(t, checkFiles(t, files).says, "inconclusive Q21")
+}
+
+// TestTimesInOneLine: etcd's trace of a slow request has three times. Behind a prefix it is still one line.
+func TestTimesInOneLine(t *testing.T) {
+	const slow = `{"level":"info","ts":"2026-03-01T10:00:0%d.479627Z","caller":"traceutil/trace.go:172","msg":"trace[7] range",` +
+		`"duration":"2s","start":"2026-03-01T09:59:58.000000Z","end":"2026-03-01T10:00:00.000000Z","steps":["trace[7] 'agreement'"]}`
+	const leads = `{"level":"info","ts":"2026-03-01T10:00:09.000000Z","logger":"raft","msg":"8e9e05c52164694d became leader at term 2"}`
+	var text []byte
+	for _, line := range []string{fmt.Sprintf(slow, 1), fmt.Sprintf(slow, 2), leads} {
+		text = fmt.Appendf(text, "[pod/etcd-0/etcd] %s\n", line)
+	}
+	r := Reader(bytes.NewReader(text), "log", Options{})
+	assert.Equal(t, uint64(1), r.Lines.Checked)
+	assert.Zero(t, r.Lines.Damaged)
 }

@@ -175,3 +175,14 @@ func (s *Source) headRows(n int) (lines [][]byte) {
 	}
 	return lines
 }
+
+// moreRows is More over a feed.
+func (s *Source) moreRows(limit int) bool {
+	had := len(s.rows)
+	for range 1 + had/64 {
+		if s.raw.n+int64(len(s.rows)) >= int64(limit) || !s.pull() {
+			break
+		}
+	}
+	return len(s.rows) > had
+}

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -22,12 +23,14 @@ func TestMarksGap(t *testing.T) {
 	}
 }
 
-func TestHoldsSeveral(t *testing.T) {
+func TestGlued(t *testing.T) {
 	const line = "2026-03-01T10:00:00.000Z [INFO]  raft: entering follower state"
 	for _, between := range []string{"\t", "   │ ", `\r\n`} {
-		assert.True(t, HoldsSeveral([]byte(line+between+line)), between)
+		assert.True(t, Glued([]byte(line+between+line)), between)
 	}
+	datedKeys := "I260301 10:00:00.000001 7 kv/split.go:9 splitting at " + strings.Repeat(`/Table/5/"2026-02-01T10:00:00Z"/info `, 30)
+	assert.False(t, Glued([]byte(datedKeys)))
 	for _, text := range []string{line, "| 2026-03-01T10:00:00Z | a host with a very long name | " + line, line + " since 2026-03-01T09:00:00Z"} {
-		assert.False(t, HoldsSeveral([]byte(text)), text)
+		assert.False(t, Glued([]byte(text)), text)
 	}
 }

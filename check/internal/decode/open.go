@@ -63,6 +63,9 @@ func ChooseByHead(src *ingest.Source, given *Choice) (*Choice, error) {
 	return a, nil
 }
 
+// Nameless stands for the file name of a log that has none. An adapter whose lines do not name their server needs one.
+const Nameless = "log"
+
 // NewStream decodes a source with an adapter. file is the path that the adapter may guess the server from, or empty.
 func NewStream(src *ingest.Source, file string, a *Choice, groups *spec.Groups) Input {
 	var head [][]byte

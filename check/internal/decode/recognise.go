@@ -74,8 +74,11 @@ func givesWay(detected *adapters.Adapter, lines [][]byte) (next *adapters.Adapte
 // program may log that a connection was refused.
 func isAtHome(a *adapters.Adapter, lines [][]byte) bool {
 	isStep := func(out adapters.Outcome, _ *spec.Action) bool { return out.Verdict == adapters.Checked }
-	isStrange := func(out adapters.Outcome, _ *spec.Action) bool { return out.Verdict == adapters.Unrecognised }
 	return understands(a, lines, isStep) || understands(a, lines, isStepOrNote) && !understands(a, lines, isStrange)
+}
+
+func isStrange(out adapters.Outcome, _ *spec.Action) bool {
+	return out.Verdict == adapters.Unrecognised
 }
 
 func isStepOrNote(out adapters.Outcome, a *spec.Action) bool {

@@ -6,19 +6,21 @@ import (
 )
 
 // Recogniser tells package ingest which field of an export holds a log: the one that the user has named, or else the one that an
-// adapter reads. Finished files, pipes and followed files all use it.
+// adapter reads. Finished files, pipes, followed files and topics all use it.
 type Recogniser struct {
 	Given  *Choice // nil to detect the adapter
 	Fields ingest.Fields
 }
 
 // Advise makes a stream ask the recogniser. Call it before anything is read.
-func (j Recogniser) Advise(src *ingest.Source) {
-	if j.Given != nil && j.Given.Against != "" { // it understands no line, so the stream would wait in vain
-		src.Expect(j.Fields, nil)
-	} else {
-		src.Expect(j.Fields, j)
+func (j Recogniser) Advise(src *ingest.Source) { src.Expect(j.Fields, j.judge()) }
+
+// judge returns nil for a specification. It understands no line, so a stream would wait in vain.
+func (j Recogniser) judge() ingest.Judge {
+	if j.Given != nil && j.Given.Against != "" {
+		return nil
 	}
+	return j
 }
 
 // Understood implements [ingest.Judge]. A line counts if it is a step, a note or an alarm, and one more if an adapter

@@ -22,6 +22,9 @@ type arrivals struct {
 	trusted   bool      // an earlier release began the key, and its state has relied on the order; that lasts until overtaken
 	early     []receipt // those that still wait for their sends, oldest first
 	front     int64     // the latest time of a line that was looked at
+
+	proved  map[string]int64 // by server: the time of the latest receipt that has proved something about its disk
+	excused bool             // a restart has come after such a receipt and is older, so it was not compared with what was proved
 }
 
 // receipt is a message that has arrived before any line has sent it.
@@ -41,15 +44,18 @@ const (
 )
 
 // place flags an action whose place among the lines of other servers is in doubt.
-func (k *Keyed) place(rec *ingest.Record, a *spec.Action) {
+func (r *records) place(rec *ingest.Record, a *spec.Action) {
 	const bothEnds = spec.ShowsSends | spec.ShowsReceives
-	g := k.trace.Groups.List[a.Group]
-	showsOrder := g.Shows&bothEnds == bothEnds && !k.trace.adapter.Printed
-	k.arrivals.meet(a)
-	if showsOrder && a.Kind == spec.Receive {
-		k.awaitSend(rec, a, g)
+	g := r.trace.Groups.List[a.Group]
+	showsOrder := g.Shows&bothEnds == bothEnds && !r.trace.adapter.Printed
+	r.arrivals.meet(a)
+	if r.arrivals.overtaken {
+		g.Recording.CallsApart = true
 	}
-	inDoubt := !showsOrder && !k.arrivals.trusted || k.arrivals.overtaken || len(k.arrivals.early) > 0
+	if showsOrder && a.Kind == spec.Receive {
+		r.awaitSend(rec, a, g)
+	}
+	inDoubt := !showsOrder && !r.arrivals.trusted || r.arrivals.overtaken || len(r.arrivals.early) > 0
 	if inDoubt {
 		a.Flags |= spec.Ahead
 	}
@@ -62,13 +68,44 @@ func (k *Keyed) place(rec *ingest.Record, a *spec.Action) {
 	if showsOrder && !mayRepeat && !isProof {
 		return
 	}
-	at := k.clock.read()
-	late := at != 0 && at < k.arrivals.front
-	k.arrivals.front = max(k.arrivals.front, at)
-	k.arrivals.overtaken = k.arrivals.overtaken || late && !showsOrder
-	if late && a.Own != nil || mayRepeat && (late || at == 0 && inDoubt) {
+	at := r.driver.clock.read()
+	late := at != 0 && at < r.arrivals.front
+	r.arrivals.front = max(r.arrivals.front, at)
+	r.arrivals.overtaken = r.arrivals.overtaken || late && !showsOrder
+	if showsOrder && at != 0 && a.Own == nil {
+		r.placeOnDisk(a, g, at)
+	} else if late && a.Own != nil || mayRepeat && (late || at == 0 && inDoubt) {
 		a.Flags |= spec.Unplaced
 	}
+}
+
+// placeOnDisk takes a restart, or a receipt that proves something about a disk. The place of a restart is in doubt only if a
+// younger proof about the same server has counted.
+func (r *records) placeOnDisk(a *spec.Action, g *spec.Group, at int64) {
+	switch {
+	case a.Kind == spec.Restart && at < r.arrivals.proved[g.NameOf(a.Server)]:
+		a.Flags |= spec.Unplaced
+		r.arrivals.excused = true
+	case a.Kind == spec.Receive && r.driver.Checker.Sent(a) == spec.Holds:
+		if r.arrivals.proved == nil {
+			r.arrivals.proved = map[string]int64{}
+		}
+		sender := g.NameOf(a.Message.From)
+		r.arrivals.proved[sender] = max(r.arrivals.proved[sender], at)
+	}
+}
+
+// left says what was not compared because records came late, if a fault may hide there.
+func (r *arrivals) left(groups *spec.Groups) string {
+	const advice = "; check the servers' logs as files"
+	isRebuilt := func(g *spec.Group) bool { return g.Name != g.BaseName() || g.Guessed() && g.Family != g }
+	switch {
+	case r.excused:
+		return "a restart came after younger records of other servers, so it is not known whether its server kept what it had promised" + advice
+	case r.overtaken && slices.ContainsFunc(groups.List, isRebuilt):
+		return "the cluster seems to be built again, but records came late, so a server may only have lost its data" + advice
+	}
+	return ""
 }
 
 // meet shows a line to the receipts that wait for its server.
@@ -89,23 +126,23 @@ func (r *arrivals) meet(a *spec.Action) {
 }
 
 // awaitSend remembers a receipt, unless a line has sent its message.
-func (k *Keyed) awaitSend(rec *ingest.Record, a *spec.Action, g *spec.Group) {
+func (r *records) awaitSend(rec *ingest.Record, a *spec.Action, g *spec.Group) {
 	m := &a.Message
-	sent := k.Checker.Sent(a)
-	if sent == spec.Holds || m.From == spec.Nil || len(k.arrivals.early) == maxEarly {
+	sent := r.driver.Checker.Sent(a)
+	if sent == spec.Holds || m.From == spec.Nil || len(r.arrivals.early) == maxEarly {
 		return
 	}
 	e := receipt{fingerprint: m.Fingerprint(), group: a.Group, sender: m.From, ref: rec.Ref}
 	if sent == spec.Fails {
 		e.flaw = fmt.Sprintf("server %s received a %s, but no line shows server %s sending it", g.NameOf(a.Server), m.Type, g.NameOf(m.From))
 	}
-	k.arrivals.early = append(k.arrivals.early, e)
+	r.arrivals.early = append(r.arrivals.early, e)
 }
 
 // reportUnsent gives up on the sends that have not come within so many lines of their servers. They are missing, unless
 // records are known to come late.
 func (k *Keyed) reportUnsent(patience int) error {
-	r := k.arrivals
+	r := k.records.arrivals
 	for i := 0; i < len(r.early); {
 		e := r.early[i]
 		if e.waited < patience {

@@ -124,6 +124,9 @@ func (t *Trace) mixesServers() bool {
 func (t *Trace) left() assume.Omissions {
 	left := slices.Clone(t.sorted().Left)
 	left.Add(assume.Unchecked, t.undivided())
+	if key, isKey := t.Input.(*records); isKey {
+		left.Add(assume.Unchecked, key.arrivals.left(t.Groups))
+	}
 	if in, isOne := t.Input.(*decode.Stream); isOne {
 		if answers, ok := in.Inner.(interface{ Left() assume.Omissions }); ok {
 			left = append(left, answers.Left()...)

@@ -73,9 +73,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	d := &Driver{
 		trace: t, Checker: replay.New(t.Groups, o.Options),
 		Report: &report.Report{
-			Tool: "tracecheck", Trace: t.Name,
-			Adapter: t.adapter.Name, How: t.adapter.How, Log: t.adapter.Log, Setting: t.missingSetting(), Groups: t.Groups, Files: t.files,
-			Against: t.adapter.Against, Version: o.Version, Strict: o.Strict, FailOn: o.FailOn,
+			Tool: "tracecheck", Trace: t.Name, Groups: t.Groups, Files: t.files, Version: o.Version, Strict: o.Strict, FailOn: o.FailOn,
 		},
 		decodeOnly: o.DecodeOnly,
 		readsOnce:  o.Live,
@@ -88,17 +86,27 @@ func NewDriver(t *Trace, o Options) *Driver {
 	if c, ok := t.Input.(*merge.Merge); ok {
 		d.Report.Folder = c.Folder()
 	}
+	if r, ok := t.Input.(*records); ok {
+		r.driver = d
+	}
 	d.maxServers = cmp.Or(o.MaxServers, MaxServers)
 	d.Checker.RestsOn = d.restsOn
 	d.limit(o)
 	if o.beside != nil {
 		d.opinion = &userspec.Opinion{Spec: o.beside}
 	}
-	if t.adapter.Against != "" {
-		return d // there is no story for a user's specification
-	}
-	d.beginStory(o)
+	d.use(t.adapter, o)
 	return d
+}
+
+// use sets the adapter, before the first line.
+func (d *Driver) use(a *decode.Choice, o Options) {
+	d.trace.adapter = a
+	r := d.Report
+	r.Adapter, r.How, r.Log, r.Setting, r.Against = a.Name, a.How, a.Log, d.trace.missingSetting(), a.Against
+	if a.Against == "" { // there is no story for a user's specification
+		d.beginStory(o)
+	}
 }
 
 // Detail makes the story record every server's state at each moment. Call it before Run.
@@ -370,6 +378,15 @@ func (d *Driver) count(kind, why string, rec *ingest.Record) {
 
 // list adds a finding to the report. It highlights the finding's fields and the given spans.
 func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
+	r := d.describe(rec, f, spans...)
+	if !f.Unlisted {
+		d.Report.Findings = append(d.Report.Findings, r)
+	}
+	return d.Found(r)
+}
+
+// describe returns a finding with its lines and their positions.
+func (d *Driver) describe(rec *ingest.Record, f *replay.Finding, spans ...[2]int) *report.Finding {
 	d.doubtKeys(f)
 	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref).Or(f.In)}
 	if !f.Rule.Quality() && !f.Rule.Alarm() {
@@ -407,10 +424,7 @@ func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) er
 			r.Carry = slices.Clone(d.action.Entries)
 		}
 	}
-	if !f.Unlisted {
-		d.Report.Findings = append(d.Report.Findings, r)
-	}
-	return d.Found(r)
+	return r
 }
 
 // disjoint sorts spans and drops those that overlap one before them.

@@ -52,7 +52,11 @@ func (t *Trace) unexplainedSuccessor(s *story.Story) assume.List {
 		}
 	}
 	beginsAgain := len(t.Groups.List) > 1 && t.Groups.List[0].Name == "" // a system that has several groups at once names them
-	if !beginsAgain || len(emptied) < 2 || slices.ContainsFunc(s.Incidents, (*story.Incident).LossIfTrue) {
+	enough := 2
+	if _, isKey := t.Input.(*records); isKey { // any record may be late, so one empty winner makes the replay begin again
+		enough = 1
+	}
+	if !beginsAgain || len(emptied) < enough || slices.ContainsFunc(s.Incidents, (*story.Incident).LossIfTrue) {
 		return nil
 	}
 	return assume.LocalGuess(assume.OtherCluster, "the cluster that begins empty in these lines has not taken the place of the one before it",

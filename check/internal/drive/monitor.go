@@ -28,6 +28,7 @@ type Monitor struct {
 	logs      Logs // nil unless the lines are pushed
 	status    Status
 	pending   pendingFindings
+	previews  previews
 	wipes     map[string]*wipes // by the name of the group, which its successors keep
 	forgotAt  uint64            // how many events the ledger had seen when it last dropped old ones
 
@@ -179,6 +180,8 @@ func (m *Monitor) Skip(lines uint64, why string, first spec.Ref) {
 func (m *Monitor) Idle(s Status) {
 	d, p := m.driver, m.publisher
 	m.status = s
+	d.nameAdapter()
+	m.preview()
 	p.Silence(s.Resuming)
 	if !s.Resuming && !s.Waiting && d.events != nil {
 		if d.story != nil {

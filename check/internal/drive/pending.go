@@ -77,7 +77,7 @@ func (m *Monitor) guesses(f *report.Finding) assume.List {
 
 // show gives a finding to the watchers, unless another trace of the same lines has.
 func (m *Monitor) show(f *report.Finding) error {
-	if !m.publisher.IsNew(f) {
+	if m.previews.has(f) || !m.publisher.IsNew(f) {
 		return nil
 	}
 	return m.pending.watchers(f)

@@ -31,6 +31,9 @@ func (d *Driver) beginStory(o Options) {
 		w.File = strings.Trim(filepath.Base(t.Name), "<>") // the copy of <stdin> is named without them
 		w.Backwards = t.backwards
 	}
+	if r, ok := t.Input.(*records); ok {
+		w.Log, w.Merged = func() string { return r.server }, r.source != nil
+	}
 	d.story = w
 	d.Checker.Watch = w.See
 }

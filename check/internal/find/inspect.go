@@ -80,13 +80,6 @@ func (o *Options) inspect(in ingest.File) file {
 		f.unrecognised = f.adapter == nil && src.Err() == nil
 		return f
 	}
-	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.isReport {
-		if a := new(decode.Detector).See(head); a != nil && decode.TraitsOf(a).Ordinary && !inBatches(head) {
-			f.adapter = a
-			f.err = decode.AsUnknown(fmt.Errorf("%s:%d: several lines of a log stand in this one, and only one would be read; give each a line of its own", f.Path, line))
-			return f
-		}
-	}
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}

@@ -2,12 +2,9 @@ package find
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strconv"
 
-	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
@@ -21,21 +18,6 @@ func inBatches(lines [][]byte) bool {
 		return len(line) > 0 && (line[0] != '{' || objects < many)
 	}
 	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
-}
-
-// crowdedLine returns the number of the first line that holds several lines of a log, if a quarter of the text is in such lines.
-// That happens when line ends are lost or escaped, or when logs are pasted side by side. Otherwise it returns 0.
-func crowdedLine(head [][]byte) (first int) {
-	var crowded, all int
-	for i, line := range head[:min(len(head), decode.SniffLines)] {
-		if all += len(line); ingest.HoldsSeveral(line) {
-			first, crowded = cmp.Or(first, i+1), crowded+len(line)
-		}
-	}
-	if 4*crowded < all {
-		return 0
-	}
-	return first
 }
 
 // count matches the column that uniq -c puts before a line: seven wide, or four on BSD.

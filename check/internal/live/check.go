@@ -107,6 +107,7 @@ func (c *liveCheck) take(d *delivery, now time.Duration) error {
 	c.now = now
 	f, wall := d.from, time.Now()
 	f.err, f.behind, f.deliveredAt = d.err, d.behind, now
+	c.followPreview(d)
 	if g := f.logs[""]; g != nil && c.misreads(g, d.lines) {
 		return nil
 	}
@@ -159,6 +160,9 @@ func (c *liveCheck) mayCheckAgain(g *liveLog) bool {
 
 // recognise finds the adapter of a log. A log that cannot have a cluster is checked at once.
 func (c *liveCheck) recognise(g *liveLog) error {
+	if g.feed.isPreviewed {
+		return nil
+	}
 	if g.adapter == nil && len(g.kept) > 0 {
 		g.adapter = g.detect()
 	}
@@ -349,7 +353,7 @@ func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 		return nil, err
 	}
 	g := f.order[0]
-	t, err := drive.OpenSource(g.text(g.keptLines()), f.Path, g.given)
+	t, err := drive.OpenSource(decode.SourceOf(f.Name, g.keptLines()), f.Path, g.given)
 	if err != nil {
 		return []drive.Result{c.unrecognised(g, err)}, nil
 	}

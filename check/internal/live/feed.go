@@ -18,15 +18,16 @@ import (
 // file, a pipe, or a finished file that is checked together with those.
 type feed struct {
 	*Input
-	tail    *ingest.Tail          // nil unless the file is followed
-	judge   decode.Recogniser     // finds the lines of an export
-	split   bool                  // joined logs are taken apart
-	from    ingest.Spot           // where the tail begins
-	resumed bool                  // an earlier run has read the older pieces, and the lines up to from
-	pieces  []*os.File            // the older ones, opened with the tail: a rotation may rename them before their turn
-	stop    func()                // ends the tail once it has nothing to read; nil without one
-	more    chan struct{}         // lets the goroutine go on after a delivery
-	skims   atomic.Pointer[skims] // the loop stores it
+	tail     *ingest.Tail          // nil unless the file is followed
+	judge    decode.Recogniser     // finds the lines of an export
+	isSequel bool                  // it goes on from an earlier file, so its first lines need not show the adapter
+	split    bool                  // joined logs are taken apart
+	from     ingest.Spot           // where the tail begins
+	resumed  bool                  // an earlier run has read the older pieces, and the lines up to from
+	pieces   []*os.File            // the older ones, opened with the tail: a rotation may rename them before their turn
+	stop     func()                // ends the tail once it has nothing to read; nil without one
+	more     chan struct{}         // lets the goroutine go on after a delivery
+	skims    atomic.Pointer[skims] // the loop stores it
 
 	endsWithProcess atomic.Bool // see [ingest.Part.EndsWithProcess]; the goroutine stores it before it delivers a line
 
@@ -40,6 +41,7 @@ type feed struct {
 	ended       bool
 	paused      bool  // it waits for more
 	err         error // why the reading has ended early
+	isPreviewed bool  // its lines so far are a preview; see opening.go
 	reportedErr bool  // the user knows of it
 
 	pauses []roster.Pause // between the older files and its own
@@ -53,6 +55,8 @@ type delivery struct {
 	behind bool // more lines are already written
 	ended  bool
 	err    error
+
+	isPreview bool // the lines will come again; see opening.go
 }
 
 // prefixedLine is a line, without the prefix that names its log.
@@ -73,6 +77,7 @@ type feedReader struct {
 	next      *delivery
 	text      []byte // of the lines in next, one after the other; it is used again for the next delivery
 	skimmer   skimmer
+	opening   bytes.Reader // the first bytes, which Read returns before those of reader
 }
 
 // openPieces opens the rotated files that are read before the feed's own.
@@ -137,11 +142,17 @@ func (r *feedReader) open(after uint64) (*ingest.Source, error) {
 	if after > 0 {
 		return ingest.Continue(r, r.Name, after), nil
 	}
+	if !r.isSequel && !r.resumed {
+		r.opening.Reset(r.readOpening())
+	}
 	return ingest.NewReader(r, r.Name, 0)
 }
 
 // Read implements [io.Reader]. It first delivers the lines so far, because it may have to wait.
 func (r *feedReader) Read(p []byte) (int, error) {
+	if r.opening.Len() > 0 {
+		return r.opening.Read(p)
+	}
 	if r.tail != nil {
 		health := r.tail.Health()
 		r.deliver(health.Behind > 0 && !health.Barred)
@@ -163,7 +174,8 @@ func (r *feedReader) lines(src *ingest.Source) {
 	var rec ingest.Record
 	drains := r.Pipe != nil && r.Pipe.Drains()
 	next := func() bool { // an interrupt may have cut the line
-		return src.Next(&rec) && (drains && rec.Flaws&ingest.Unterminated == 0 || r.ctx.Err() == nil)
+		isOwed := drains || src.Passed() < r.opening.Size()
+		return src.Next(&rec) && (isOwed && rec.Flaws&ingest.Unterminated == 0 || r.ctx.Err() == nil)
 	}
 	r.skimmer = skimmer{feed: r.feed, source: src, deliver: r.add}
 	defer r.skimmer.flush()

@@ -53,7 +53,7 @@ func (c *liveCheck) publishInputs() {
 			t.announced = t.Report.Trace
 			c.announceTrace(t)
 			for _, g := range t.logs {
-				c.withdrawUnknown(g, t)
+				c.withdrawUnknown(g, t.Report.Trace)
 			}
 		}
 	}
@@ -94,15 +94,15 @@ func (c *liveCheck) publishUnknown(g *liveLog) {
 		c.note(skipped + g.label())
 		return
 	}
-	if _, err := decode.Choose(head, nil); err != nil {
+	if _, err := decode.Choose(head, g.given); err != nil {
 		g.unchecked = true
 		c.publish(g.title(), events.Event{Kind: events.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
 	}
 }
 
 // withdrawUnknown says that a log which nobody recognised is checked after all.
-func (c *liveCheck) withdrawUnknown(g *liveLog, t *liveTrace) {
-	if g.unchecked && g.title() != t.Report.Trace {
+func (c *liveCheck) withdrawUnknown(g *liveLog, trace string) {
+	if g.unchecked && g.title() != trace {
 		c.publish(g.title(), events.Event{Kind: events.Checked, Text: g.title() + " is recognised now"})
 	}
 	g.unchecked = false

@@ -226,6 +226,7 @@ func (c *liveCheck) addFeed(in *Input) *feed {
 	}
 	f.split = c.Store == nil && !c.Separate
 	f.judge = c.judge()
+	f.isSequel = len(in.older) > 0 || slices.ContainsFunc(c.feeds, func(other *feed) bool { return precedes(other.Input, in) })
 	f.more = make(chan struct{}, 1)
 	f.behind, f.deliveredAt = in.Pipe == nil, c.now
 	c.feeds = append(c.feeds, f)

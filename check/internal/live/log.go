@@ -1,7 +1,6 @@
 package live
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -117,15 +116,6 @@ func (g *liveLog) forget() {
 	g.kept, g.size = nil, 0
 }
 
-// text returns lines as a source.
-func (g *liveLog) text(lines [][]byte) *ingest.Source {
-	var text []byte
-	for _, line := range lines {
-		text = append(append(text, line...), '\n')
-	}
-	return ingest.Continue(bytes.NewReader(text), g.feed.Name, 0)
-}
-
 func (g *liveLog) keptLines() [][]byte {
 	lines := make([][]byte, len(g.kept))
 	for i := range g.kept {
@@ -138,6 +128,9 @@ func (g *liveLog) keptLines() [][]byte {
 func (g *liveLog) detect() *decode.Choice {
 	if g.given != nil || g.looked == len(g.kept) {
 		return g.given
+	}
+	if g.whole() && g.looked < decode.SniffLines { // the first lines are judged together, however they have arrived
+		g.looked, g.detector = 0, decode.Detector{}
 	}
 	lines := g.keptLines()[g.looked:]
 	g.looked = len(g.kept)

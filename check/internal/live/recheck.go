@@ -36,10 +36,13 @@ func (j *Job) endPipes(ctx context.Context, c *liveCheck, o drive.Options, began
 
 // comparedAll reports whether every line so far was checked in one cluster, and in its right place.
 func (c *liveCheck) comparedAll() bool {
-	if len(c.traces) != 1 || c.traces[0].merged == nil {
+	if len(c.traces) != 1 {
 		return false
 	}
 	t := c.traces[0]
+	if t.merged == nil {
+		return len(c.logs) == 1
+	}
 	order := t.merged.Progress()
 	isApart := func(g *liveLog) bool { return g.cluster != t }
 	return order.Late == 0 && !order.Undated && !t.lacksLines && !slices.ContainsFunc(c.logs, isApart)
@@ -48,5 +51,5 @@ func (c *liveCheck) comparedAll() bool {
 // leavesOpen reports whether a result has anything that the finished files may decide otherwise.
 func leavesOpen(result drive.Result) bool {
 	r := result.Report
-	return r.Summary.Verdict != replay.Conforms || len(r.Findings) > 0 || len(r.Assumed.Guesses()) > 0
+	return r.Summary.Verdict != replay.Conforms || len(r.Findings) > 0 || len(r.Assumed.Guesses()) > 0 || drive.MayFailAsWholeRun(r)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -94,7 +95,8 @@ func (c *liveCheck) checkAlone(g *liveLog) error {
 		return nil
 	}
 	lines := g.keptLines()
-	trace, err := drive.OpenSource(g.text(lines[:min(len(lines), decode.SniffLines)]), cmp.Or(g.prefix, g.feed.Path), g.adapter)
+	head := decode.SourceOf(g.feed.Name, lines[:min(len(lines), decode.SniffLines)])
+	trace, err := drive.OpenSource(head, cmp.Or(g.prefix, g.feed.Path, strings.Trim(g.feed.Name, "<>")), g.adapter)
 	if err != nil {
 		g.feed.err = err
 		return nil

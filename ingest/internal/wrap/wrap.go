@@ -323,6 +323,9 @@ func (s *Stack) join(l *Line, channel []byte, partial bool) {
 	l.Text, l.Aside = nil, WhyPart
 }
 
+// WithinLine reports whether a line continues in a later record.
+func (s *Stack) WithinLine() bool { return len(s.begun) > 0 }
+
 // Unfinished reports once whether the text has ended in the middle of a line.
 func (s *Stack) Unfinished() bool {
 	begun := len(s.begun) > 0

@@ -3,9 +3,13 @@ package kafkatest
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -55,6 +59,61 @@ func consumerGroup(t *testing.T, r Release, checker *checker) {
 	if told != 1 {
 		t.Errorf("V01 was told %d times", told)
 	}
+	killedBeforeRecognition(t, w, client, checker, url)
+}
+
+// killedBeforeRecognition ships a trace in the envelopes of Fluent Bit. A member saves the banner before it, and is killed. The
+// next one starts after those records, and must still count them, and find the fault.
+func killedBeforeRecognition(t *testing.T, w *kafka.Writer, client *kafka.Client, checker *checker, url string) {
+	shipped := 0
+	ship := func(key string, records ...kafka.Message) {
+		for i, r := range records {
+			value, err := json.Marshal(map[string]any{"@timestamp": 1700000000.5, "stream": "stderr", "log": string(r.Value)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			records[i] = kafka.Message{Key: []byte(key), Value: value}
+		}
+		if err := w.WriteMessages(t.Context(), records...); err != nil {
+			t.Fatal(err)
+		}
+		shipped += len(records)
+	}
+	before := committed(t, client)
+	ship("wrapped", kafka.Message{Value: []byte("starting up")}, kafka.Message{Value: []byte("listening on port 7000")})
+	ship("web", kafka.Message{Value: []byte("GET / HTTP/1.1")})
+	first := exec.CommandContext(t.Context(), checker.binary, "check", url+"&follow=true&save=1s")
+	if err := first.Start(); err != nil {
+		t.Fatal(err)
+	}
+	err := Await("the first member's save", func() bool { return committed(t, client) == before+shipped })
+	if err := errors.Join(err, first.Process.Kill()); err != nil {
+		t.Fatal(err)
+	}
+	_ = first.Wait() // it says that the process was killed
+
+	ship("wrapped", keyed(t, map[string]string{"wrapped": "mutant-double-vote"})...)
+	out, _ := exec.Command(checker.binary, "check", url).CombinedOutput()
+	for _, want := range []string{
+		"8 keys of 4 partitions: 5 conforms, 2 violation, 1 inconclusive", fmt.Sprintf("records %d read", before+shipped),
+		"violation V01", `violation .* key "wrapped"`, `inconclusive .* key "web"`,
+	} {
+		if !regexp.MustCompile(want).Match(out) {
+			t.Errorf("%s is missing from:\n%s", want, out)
+		}
+	}
+}
+
+// committed returns how many records the saved states of the consumer group cover.
+func committed(t *testing.T, client *kafka.Client) (records int) {
+	answer, err := client.OffsetFetch(t.Context(), &kafka.OffsetFetchRequest{GroupID: "g", Topics: map[string][]int{"raft": {0, 1, 2, 3}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range answer.Topics["raft"] {
+		records += int(max(0, p.CommittedOffset))
+	}
+	return records
 }
 
 // keyed returns the lines of samples, in turn, with keys.

@@ -50,6 +50,24 @@ func (w *Checker) Settle(age uint64) {
 	w.judgeClaims(age)
 }
 
+// Preview returns what the waiting claims would break if they were judged now. They go on waiting.
+func (w *Checker) Preview() []Finding {
+	if len(w.Renumberings()) > 0 { // later lines may correct that guess
+		return nil
+	}
+	trial := *w
+	trial.found, trial.added, trial.tallies = nil, nil, map[*spec.Rule]*spec.Tally{}
+	for _, c := range w.claims {
+		if c.kind == loading { // it only says that something has not happened yet
+			continue
+		}
+		unproven := slices.Clone(c.term.unproven)
+		trial.judge(&c)
+		c.term.unproven = unproven
+	}
+	return trial.Take()
+}
+
 func (w *Checker) judgeClaims(age uint64) {
 	n := 0
 	for n < len(w.claims) && w.lines-w.claims[n].line >= age {

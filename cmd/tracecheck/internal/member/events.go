@@ -44,21 +44,20 @@ func (s *share) publishIfDue() {
 // unknownKey is a key of which no adapter has recognised a record so far.
 type unknownKey struct {
 	since     time.Time
-	why       error
 	published bool
 }
 
 const (
 	// settling is how long a key gets to show its adapter. The first lines of a log are often a banner.
 	settling = 3 * time.Second
-	// maxUnknownKeys bounds the memory, and the events. The records of further keys are only counted.
+	// maxUnknownKeys bounds the memory, and the events. Further keys are named only at the end.
 	maxUnknownKeys = 100
 )
 
-// noteUnknown takes a record that no adapter recognises.
-func (s *share) noteUnknown(key string, why error) {
+// noteUnknown takes a key that no adapter recognises so far.
+func (s *share) noteUnknown(key string) {
 	if s.unknown[key] == nil && len(s.unknown) < maxUnknownKeys {
-		s.unknown[key] = &unknownKey{since: time.Now(), why: why}
+		s.unknown[key] = &unknownKey{since: time.Now()}
 	}
 }
 
@@ -66,7 +65,7 @@ func (s *share) publishUnknown() {
 	for key, u := range s.unknown {
 		if !u.published && time.Since(u.since) >= settling {
 			u.published = true
-			s.run.publish(s.title(key), check.Event{Kind: check.NotChecked, Text: fmt.Sprintf("%s is not checked: %v", s.title(key), u.why)})
+			s.run.publish(s.title(key), check.Event{Kind: check.NotChecked, Text: s.title(key) + " is not checked: no adapter recognises its records so far"})
 		}
 	}
 }

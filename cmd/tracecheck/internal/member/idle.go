@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -44,11 +45,26 @@ func (s *share) activate(key string, d *check.Keyed, next uint64, size int) *key
 	d.Begin()
 	k.place, s.active[key] = s.recent.PushBack(k), k
 	s.resize(k, size)
+	if k.isOpening() {
+		s.noteUnknown(key)
+	}
 	return k
+}
+
+// isOpening reports whether the key only keeps its records so far, because they have not decided how it is read.
+func (k *keyed) isOpening() bool { return k.Report.Adapter == "" || k.Report.Lines.Read == 0 }
+
+// keepsRecord adds a record that a key keeps to the memory estimate.
+func (s *share) keepsRecord(k *keyed, rec *ingest.Record) {
+	k.size += rec.Size()
+	s.size += rec.Size()
 }
 
 // reportOnce prints a finding, unless the store has it.
 func (s *share) reportOnce(k *keyed, f *report.Finding) error {
+	if f.Unlisted { // the report counts it as a repeat
+		return nil
+	}
 	return saved.ReportOnce(s.kept, &s.failures, k.key, k.Report, f, s.run.print)
 }
 

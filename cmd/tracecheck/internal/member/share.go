@@ -1,7 +1,6 @@
 package member
 
 import (
-	"bytes"
 	"cmp"
 	"container/list"
 	"context"
@@ -28,7 +27,7 @@ import (
 type share struct {
 	run     *groupRun
 	number  int
-	given   *check.Choice // nil if the first record of a key chooses the adapter
+	given   *check.Choice // nil if the first records of a key choose the adapter
 	states  *freeze.Plan
 	kept    *checkpoint.Partition
 	metrics *metrics.Trace // nil if none are served
@@ -68,6 +67,7 @@ func (a *skippedRecords) add(why string, next uint64) {
 	}
 }
 
+// whyUnknown is a reason that only earlier releases have saved. They kept no state for such a key.
 const whyUnknown = "no adapter recognises the first record of its key"
 
 // loadShare loads a partition as its last owner left it. Its active keys may take budget bytes.
@@ -175,7 +175,7 @@ func (s *share) take(rec *ingest.Record) error {
 	if k == nil && err == nil {
 		k, err = s.begin(rec)
 	}
-	if k == nil || err != nil {
+	if err != nil {
 		return err
 	}
 	if err := s.line(k, rec); err != nil {
@@ -187,21 +187,11 @@ func (s *share) take(rec *ingest.Record) error {
 	return s.shrink()
 }
 
-// begin starts the trace of a new key. It returns nil if no adapter recognises the record.
-func (s *share) begin(rec *ingest.Record) (*keyed, error) {
-	if s.given == nil && len(bytes.TrimSpace(rec.Data)) == 0 { // it shows no adapter, as in the banner of a log
-		s.skippedRecords.add(check.WhyBlank, s.next)
-		return nil, nil
-	}
-	key := string(rec.Key)
-	a, err := check.Choose([][]byte{rec.Data}, s.given)
-	if err != nil {
-		s.noteUnknown(key, err)
-		s.skippedRecords.add(whyUnknown, s.next)
-		return nil, nil
-	}
-	k := s.activate(key, check.NewKeyed(a, s.title(key), s.run.options), 0, newKeySize)
-	s.announce(k)
+// begin starts the trace of a new key.
+func (s *share) begin(rec *ingest.Record) (k *keyed, err error) {
+	key, o := string(rec.Key), s.run.options
+	o.Live = true // the findings of calls must not wait for the end
+	k = s.activate(key, check.NewKeyed(s.given, s.title(key), o), 0, newKeySize)
 	if s.kept.Lost(key) {
 		err = k.Take(&ingest.Record{Ref: rec.Ref, Flaws: ingest.Lost, Aside: "the saved state of this key is damaged, so its earlier records are missing"})
 	}
@@ -217,7 +207,14 @@ func (s *share) line(k *keyed, rec *ingest.Record) error {
 	if !k.changed {
 		k.changed, k.first = true, s.next-1
 	}
-	return k.TakeFrom(s.server, rec)
+	wasOpening := k.isOpening()
+	err := k.TakeFrom(s.server, rec)
+	if k.isOpening() {
+		s.keepsRecord(k, rec)
+	} else if wasOpening {
+		s.announce(k)
+	}
+	return err
 }
 
 // measure returns the metrics of the partition. A group without a name is labelled with its key.

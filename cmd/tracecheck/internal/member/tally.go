@@ -19,10 +19,11 @@ type tally struct {
 	verdicts                                      map[replay.Verdict]int
 	read, checked, ignored, unrecognised, damaged uint64
 	broken                                        []*report.Report // the first few reports with a violation or an alarm
+	undecided                                     []string         // a line for each of the first few that are inconclusive or damaged
 	before                                        saved.Violations // known only from earlier runs
 }
 
-// listed is how many traces with a violation are named.
+// listed is how many traces of each kind are named.
 const listed = 20
 
 func (t *tally) add(r *report.Report) {
@@ -31,6 +32,9 @@ func (t *tally) add(r *report.Report) {
 	v := r.Summary.Verdict
 	if t.verdicts[v]++; (v == replay.Violation || v == replay.Alarm) && len(t.broken) < listed {
 		t.broken = append(t.broken, r)
+	}
+	if (v == replay.Inconclusive || v == replay.DamagedInput) && len(t.undecided) < listed {
+		t.undecided = append(t.undecided, strings.TrimSuffix(fmt.Sprintf("%s  %s: %s", v, r.Trace, r.Incomplete), ": "))
 	}
 	l := &r.Lines
 	t.read += l.Read
@@ -58,8 +62,11 @@ func (t *tally) write(w io.Writer, topic string) error {
 	for _, r := range t.broken {
 		report.Fprintf(&out, "  %-9s  %s (%d)\n", r.Summary.Verdict, r.Trace, r.Summary.Violations+r.Summary.Alarms)
 	}
-	if n := t.verdicts[replay.Violation] + t.verdicts[replay.Alarm]; n > len(t.broken) {
-		report.Fprintf(&out, "  and %d more\n", n-len(t.broken))
+	for _, line := range t.undecided {
+		report.Fprintf(&out, "  %s\n", line)
+	}
+	if n := t.keys - t.verdicts[replay.Conforms] - t.verdicts[replay.Loss] - len(t.broken) - len(t.undecided); n > 0 {
+		report.Fprintf(&out, "  and %d more\n", n)
 	}
 	if len(t.before) > 0 {
 		fmt.Fprintf(&out, "  found by earlier runs, in records that the current states do not cover:\n")

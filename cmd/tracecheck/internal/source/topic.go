@@ -187,5 +187,5 @@ func (t *Topic) source(ctx context.Context, number int) check.Source {
 		}
 		return ingest.NewFeed(p, name, 0), nil
 	}
-	return check.Source{Name: name, Live: t.Follow, Open: open, Waiting: func(idle func()) { p.Idle = idle }}
+	return check.Source{Name: name, Live: t.Follow, Open: open, Shipped: true, Waiting: func(idle func()) { p.Idle = idle }}
 }

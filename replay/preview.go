@@ -1,0 +1,32 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Preview returns the violations that the calls so far would have if the trace ended here, and that are not reported yet because
+// their claims wait for late lines. One that a late line could still explain is inconclusive. It changes nothing, so the
+// findings are reported again when they are due.
+func (c *Checker) Preview() (findings []*Finding) {
+	for _, t := range c.trials {
+		if t == nil || t.messageCheck == nil || !t.hasCalls() {
+			continue
+		}
+		faults := t.faults
+		t.faults = slices.Clone(faults)
+		for _, found := range t.messageCheck.Preview() {
+			f := &Finding{Breach: *found.Breach, Term: found.Term, strength: t.strengthOf(&found)}
+			if c.hidden[f.Rule] || !c.Stands(f) || t.group.OfStates && t.isRepeated(f, true) {
+				continue
+			}
+			if found.ByAbsence {
+				f.Open = true
+				f.Unless = fmt.Sprintf("the line of a call is late; this is a violation if none comes within %d lines, or before the input ends", livePatience)
+			}
+			findings = append(findings, f)
+		}
+		t.faults = faults
+	}
+	return findings
+}
