@@ -114,7 +114,7 @@ test-hunt: ## hunt in the examples and our own Raft; only the libraries' publish
 test-replays: ## replay the scripts of the hunts that each release has kept (needs Linux and Python)
 	go test -count=1 -v -timeout 30m ./internal/dev/promise -run TestKeptFiles -replays
 
-hunt-yield: build ## find, shrink and replay each bug of our own Raft: the figures of docs/bugs.md
+hunt-yield: build ## find, shrink and replay each bug of our own Raft
 	go build -o bin/ ./internal/dev/toyraft/cmd/toyraft
 	internal/dev/toyraft/yield.sh bin/tracecheck bin/toyraft
 

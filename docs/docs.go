@@ -1,5 +1,4 @@
-// Package docs puts the pages of the manual into the program that imports it. It leaves out those that are generated from the program,
-// and those for contributors.
+// Package docs puts the pages of the manual into the program that imports it. It leaves out those that are generated from the program.
 package docs
 
 import (
@@ -10,7 +9,7 @@ import (
 
 //go:embed README.md start.md json.md live.md metrics.md kafka-topics.md recorders.md hunt.md situations.md ci.md report.md
 //go:embed inputs.md clusters.md ask.md histories.md incident.md health.md data.md kafka.md survivors.md
-//go:embed steps.md trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
+//go:embed trace-format.md compatibility.md spec.md trace-specs.md bugs.md performance.md
 //go:embed adapters/mapping.md adapters/kraft.md adapters/etcd-*.md adapters/hashicorp*.md adapters/ccf.md
 //go:embed alerts.yaml report.schema.json findings.schema.json trace-format.schema.json
 //go:embed internal/hooks/hook.* internal/hooks/Hook.java internal/hooks/labrpc/record.go

@@ -62,3 +62,64 @@ func TestHintsNameTopics(t *testing.T) {
 	_, stderr, _ := tracecheck(t, "help", "jsno")
 	require.Contains(t, stderr, `did you mean "json"`)
 }
+
+// TestReleasedTopics: each name that a release's help has taken still prints its subject.
+func TestReleasedTopics(t *testing.T) {
+	for topic, subject := range map[string]string{
+		"Hook.java":                "class Hook",
+		"alerts.yaml":              "alert: ConsensusViolation",
+		"ask":                      "# Query a running cluster",
+		"bugs":                     "# Bugs found",
+		"ccf":                      "# ccf: traces of CCF",
+		"ci":                       "# Check your Raft in CI",
+		"clusters":                 "# Which logs belong together",
+		"compatibility":            "# Upgrades and stored data",
+		"data":                     "# Have the replicas diverged?",
+		"etcd-raft":                "# etcd-raft: etcd-io/raft traces",
+		"etcd-server":              "# etcd-server: etcd and Docker swarm logs",
+		"findings.schema.json":     "A line of tracecheck check -o ndjson, schema 1",
+		"hashicorp":                "# hashicorp: Consul, Nomad and Vault logs",
+		"hashicorp-wrapped":        "# hashicorp-wrapped: everything that hashicorp/raft does",
+		"health":                   "# Does the cluster work?",
+		"histories":                "# What clients were told",
+		"hook.go":                  "func (",
+		"hook.py":                  "def ",
+		"hook.rs":                  "pub fn ",
+		"hook.ts":                  "export class ",
+		"hunt":                     "# Hunt for bugs in your Raft",
+		"incident":                 "# When the cluster has lost its leader",
+		"inputs":                   "# Inputs",
+		"json":                     "# Check a JSON log",
+		"kafka":                    "# Did Kafka lose data?",
+		"kafka-topics":             "# Read traces from a Kafka topic",
+		"kraft":                    "# Kafka's metadata quorum",
+		"live":                     "# Watch a live log",
+		"manual":                   "# The manual",
+		"mapping":                  "# Say what your lines mean",
+		"metrics":                  "# Metrics and alerts",
+		"performance":              "# Performance",
+		"record.go":                "package labrpc",
+		"recorders":                "# Record a Raft written in any language",
+		"report":                   "# Read a report",
+		"report.schema.json":       "The report of tracecheck check -o json, schema 1",
+		"situations":               "# Was the test thorough?",
+		"spec":                     "# Check a log against your own specification",
+		"start":                    "# Start here",
+		"steps":                    "Each action is a *step*",
+		"survivors":                "# Recover from a lost quorum",
+		"trace-format":             "# The native trace format, version 1",
+		"trace-format.schema.json": "One line of a trace in tracecheck's native format, version 1",
+		"trace-specs":              "# Trace specifications",
+	} {
+		out, stderr, code := tracecheck(t, "help", topic)
+		require.Zero(t, code, topic)
+		require.Empty(t, stderr, topic)
+		require.Contains(t, out, subject, topic)
+	}
+}
+
+// TestHelpNamesPagesBesideTheCode: the program does not have them, so a link becomes a path.
+func TestHelpNamesPagesBesideTheCode(t *testing.T) {
+	out, _, _ := tracecheck(t, "help", "kraft")
+	require.Contains(t, out, "(spec/kraft/README.md in the source)")
+}

@@ -2,6 +2,7 @@
 package manual
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"slices"
@@ -49,8 +50,12 @@ var (
 // commands print what the generated pages say.
 var commands = map[string]string{"cli.md": "help", "rules.md": "rules", "adapters/mappings.md": "adapters"}
 
+// movedTopics are the released names of pages that are now part of another.
+var movedTopics = map[string]string{"steps": "trace-format"}
+
 // Page returns the text of a topic, in which each link is the command that prints its target. It returns "" for an unknown topic.
 func Page(topic string) string {
+	topic = cmp.Or(movedTopics[topic], topic)
 	all := files()
 	at := slices.IndexFunc(all, func(file string) bool { return topicOf(file) == topic })
 	if at < 0 {
@@ -70,6 +75,8 @@ func Page(topic string) string {
 			return words + " (tracecheck help " + topicOf(target) + ")"
 		case commands[target] != "":
 			return words + " (tracecheck " + commands[target] + ")"
+		case path.Ext(target) == ".md":
+			return words + " (" + path.Join("docs", target) + " in the source)"
 		}
 		return words
 	})

@@ -9,13 +9,17 @@ import (
 	"strings"
 )
 
-// Pages returns the paths of the pages in a repository.
+// Pages returns the paths of the manual's pages, and of the others that show commands with their output.
 func Pages(root string) []string {
 	// Glob fails only for a bad pattern.
 	pages, _ := filepath.Glob(filepath.Join(root, "docs/*.md"))
 	adapters, _ := filepath.Glob(filepath.Join(root, "docs/adapters/*.md"))
 	modules, _ := filepath.Glob(filepath.Join(root, "spec/formal/*.md"))
-	return slices.Concat(pages, adapters, modules, []string{filepath.Join(root, "README.md")})
+	pages = slices.Concat(pages, adapters, modules)
+	for _, name := range []string{"README.md", "ARCHITECTURE.md", "spec/kraft/README.md", "survivors/README.md"} {
+		pages = append(pages, filepath.Join(root, name))
+	}
+	return pages
 }
 
 // Args returns what a shell would pass to tracecheck; nil if the command runs something else.

@@ -2,6 +2,7 @@ package doctest
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,14 +39,50 @@ func anchors(t *testing.T, path string) (names []string) {
 	return names
 }
 
+// markdownFiles returns the pages of the manual, and those beside the code.
+func markdownFiles(t *testing.T) (paths []string) {
+	foreign := []string{"bin", "dist", "node_modules", "target"}
+	require.NoError(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || path == "." {
+			return err
+		}
+		if entry.IsDir() && (strings.HasPrefix(entry.Name(), ".") || slices.Contains(foreign, entry.Name())) {
+			return fs.SkipDir
+		}
+		if filepath.Ext(path) == ".md" {
+			paths = append(paths, filepath.Join(root, path))
+		}
+		return nil
+	}))
+	require.Subset(t, paths, Pages(root))
+	return paths
+}
+
+// TestWordLimits counts as wc -w does, so examples and the bars of tables count too.
+func TestWordLimits(t *testing.T) {
+	words := func(path string) int {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		return len(strings.Fields(string(text)))
+	}
+	total := words(root + "/README.md")
+	assert.LessOrEqual(t, total, 900, "the README is too long")
+
+	generated := []string{"cli.md", "rules.md", "situation-list.md", "adapters/mappings.md"}
+	for _, page := range markdownFiles(t) {
+		name, inDocs := strings.CutPrefix(filepath.ToSlash(page), root+"/docs/")
+		if inDocs && !slices.Contains(generated, name) {
+			total += words(page)
+		}
+	}
+	t.Log(total, "words")
+	assert.LessOrEqual(t, total, 45_000, "the manual is too long")
+}
+
 // TestLinks: each link within the repository leads to a file, and to a heading if it names one.
 func TestLinks(t *testing.T) {
-	pages := Pages(root)
-	for _, name := range []string{"ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"} {
-		pages = append(pages, filepath.Join(root, name))
-	}
 	known := map[string][]string{}
-	for _, page := range pages {
+	for _, page := range markdownFiles(t) {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			if strings.Contains(m[1], "://") {
 				continue

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the figures of docs/bugs.md: how each bug of toyraft is found, shrunk and replayed. `make hunt-yield` runs it.
+# Prints the figures of cmd/tracecheck/internal/hunt/README.md: how each bug of toyraft is found, shrunk and replayed. `make hunt-yield` runs it.
 # usage: yield.sh TRACECHECK TOYRAFT [BUG...]
 set -euo pipefail
 tracecheck=$1 raft=$2

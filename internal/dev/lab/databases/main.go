@@ -1,5 +1,5 @@
 // Command databases measures the comparison of three databases of etcd beside `etcdutl hashkv` on the same files, and
-// prints a table of docs/performance.md. It fails if equal databases take more CPU time than that, or if any run takes
+// prints a table of ../../bench/README.md. It fails if equal databases take more CPU time than that, or if any run takes
 // more than 256 MB.
 package main
 
