@@ -119,13 +119,19 @@ var unproved = assume.List{
 	{Kind: assume.JointGivenUp, Text: "it is safe to leave a joint configuration for other voters than its new ones"},
 	{Kind: assume.FreshReads, Text: "the reads without a BeginRead line were not stale"},
 	{Kind: assume.InstantVoters, Text: "BecomeObserver and BecomeVoter change the voters safely, although no entry of the log holds the change"},
+	{Kind: assume.LaterCommit, Text: "it is safe for a server to learn a commit that was made in a later term than its own"},
 }
 
 // noteUnproved adds the assumptions that the steps of a group need to a summary.
 func (t *trial) noteUnproved(s *Summary) {
-	checksMajorities := showsMessages(t.group) || t.group.WholeRun
+	if checksMajorities := showsMessages(t.group) || t.group.WholeRun; checksMajorities {
+		s.noteUnproved(t.first.Unproved)
+	}
+}
+
+func (s *Summary) noteUnproved(names []string) {
 	for _, a := range unproved {
-		if checksMajorities && slices.Contains(t.first.Unproved, a.Kind.String()) {
+		if slices.Contains(names, a.Kind.String()) {
 			a.Source = assume.FromProfile
 			s.Unproved = s.Unproved.With(assume.List{a})
 		}

@@ -91,5 +91,6 @@ func (c *Checker) TakeOpinion(o Opinion) *Finding {
 	if c.opinion = &o; o.Refusal == nil {
 		return nil
 	}
-	return c.refuse(c.trial(o.Refusal.Group), o.Refusal)
+	t := c.trial(o.Refusal.Group)
+	return c.refuse(t, o.Refusal, t.accused)
 }

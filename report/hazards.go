@@ -42,11 +42,11 @@ func (w *writer) hazards(r *Report) {
 	}
 }
 
-// unproved writes what the safety of the trace's steps rests on. Nearly every cluster is bootstrapped, so only -v says that.
+// unproved writes what the safety of the trace's steps rests on. Nearly every cluster is bootstrapped, so only -v and --spec say that.
 func (w *writer) unproved(r *Report, verbose bool) {
 	var texts []string
 	for _, a := range r.Summary.Unproved {
-		if verbose || a.Kind != assume.Bootstrap {
+		if verbose || r.Summary.Module != nil || a.Kind != assume.Bootstrap {
 			texts = append(texts, "that "+a.Text)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -20,9 +19,10 @@ func newSpecModules() *cobra.Command {
 		Short: "Print the TLA+ specifications of Raft and KRaft, each with a binding",
 		Long: `Modules prints Raft.tla and KRaft.tla, the specifications that the built-in machines are
 compared with. Each is followed by a configuration, and by a binding that checks a log against it.
-Start from them if your system is a variant of one.
+Start from them if your system is a variant of one. Then come Core.tla, which is proved safe,
+and States.tla, with which --spec raft checks a recording of states against it.
 
-With DIR, it writes them into DIR/raft and DIR/kraft, together with their models for TLC. It
+With DIR, it writes them into DIR/raft, DIR/kraft and DIR/core, with their models for TLC. It
 overwrites no file. spec/formal/README.md describes them.`,
 		Example: `  tracecheck spec modules | less
   tracecheck spec modules mine
@@ -48,18 +48,19 @@ overwrites no file. spec/formal/README.md describes them.`,
 	}
 }
 
-// printModules prints each specification with its configuration and its binding, under the names of their files.
+// printModules prints each specification with its configuration and its binding, and then the core, under the names of their files.
 func printModules(w io.Writer) error {
-	for _, name := range formal.Specifications {
-		for _, file := range []string{name + ".tla", name + ".cfg", "binding.yaml"} {
-			file = path.Join(formal.Folder(name), file)
-			text, err := formal.Files.ReadFile(file)
-			if err != nil {
-				return err
-			}
-			if _, err := fmt.Fprintf(w, "==> %s <==\n%s\n", file, text); err != nil {
-				return err
-			}
+	for _, file := range []string{
+		"raft/Raft.tla", "raft/Raft.cfg", "raft/binding.yaml",
+		"kraft/KRaft.tla", "kraft/KRaft.cfg", "kraft/binding.yaml",
+		"core/Logs.tla", "core/Core.tla", "core/States.tla",
+	} {
+		text, err := formal.Files.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		if _, err := fmt.Fprintf(w, "==> %s <==\n%s\n", file, text); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -86,5 +87,6 @@ func writeModules(w io.Writer, dir string) error {
 			return err
 		}
 	}
-	return nil
+	_, err = fmt.Fprintf(w, "wrote %s, with States.tla and the proof\n", filepath.Join(dir, "core", "Core.tla"))
+	return err
 }

@@ -19,7 +19,7 @@ import (
 func TestModulesArePrinted(t *testing.T) {
 	out, _, code := tracecheck(t, "spec", "modules")
 	require.Zero(t, code)
-	for _, want := range []string{" MODULE Raft ", "==> raft/binding.yaml <==", " MODULE KRaft ", "==> kraft/binding.yaml <=="} {
+	for _, want := range []string{" MODULE Raft ", "==> raft/binding.yaml <==", " MODULE KRaft ", "==> kraft/binding.yaml <==", " MODULE Core ", " MODULE States "} {
 		require.Contains(t, out, want)
 	}
 }

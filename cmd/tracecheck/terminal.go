@@ -37,8 +37,8 @@ type progress struct {
 	bar   *progressbar.ProgressBar
 }
 
-// barEvery is after how many lines the bar is drawn again.
-const barEvery = 4096
+// barEvery is after how many lines the bar is drawn again. A module of TLA+ may check only some hundreds in a second.
+const barEvery = 256
 
 // draw shows how far a trace has come.
 func (p *progress) draw(t *check.Trace, began time.Time) {

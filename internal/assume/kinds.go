@@ -37,6 +37,7 @@ const (
 	FreshReads                // the leases or quorums behind reads were valid
 	InstantVoters             // a change of voters without an entry takes effect everywhere at once
 	OneGroup                  // a program that embeds a Raft library runs only one group
+	LaterCommit               // a server may learn a commit of a later term than its own
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -82,6 +83,7 @@ var kinds = [...]risks{
 	FreshReads:    {name: "fresh-reads"},
 	InstantVoters: {name: "instant-voters"},
 	OneGroup:      {name: "one-group", invents: true},
+	LaterCommit:   {name: "later-commit"},
 }
 
 func (k Kind) String() string { return kinds[k].name }

@@ -2,6 +2,7 @@
 //
 // The folder raft has Raft.tla, for the machine of package spec. The folder kraft has KRaft.tla, for that of
 // spec/kraft. Beside each module stand its models (.cfg), and a binding that checks a trace against the module itself.
+// The folder core has the proved Core.tla, and States.tla, which checks a recording of states against it.
 // README.md says what is compared.
 package formal
 
@@ -16,7 +17,7 @@ import (
 
 // Files has one folder for each specification.
 //
-//go:embed raft kraft
+//go:embed raft kraft core
 var Files embed.FS
 
 // Specifications are the names of the main modules.

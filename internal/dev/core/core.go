@@ -2,18 +2,16 @@
 package core
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
-	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/spec/formal"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 )
 
-// Parse reads a module of spec/formal/core. The program does not embed that folder.
+// Parse reads a module of spec/formal/core.
 func Parse(t testing.TB, module string) *syntax.Module {
 	_, text := open(module)
 	return ParseText(t, module, string(text))
@@ -37,8 +35,7 @@ func Guards() (names []string) {
 }
 
 func open(module string) (file string, text []byte) {
-	_, here, _, _ := runtime.Caller(0)
 	file = module + ".tla"
-	text, _ = os.ReadFile(filepath.Join(filepath.Dir(here), "../../../spec/formal/core", file)) // nil for a standard module
+	text, _ = formal.Files.ReadFile("core/" + file) // nil for a standard module
 	return file, text
 }

@@ -51,6 +51,8 @@ func (f *Follower) cannotFollow(a *spec.Action) string {
 	switch {
 	case f.group.Protocol != nil || a.Own != nil:
 		return "these lines are no steps of Raft"
+	case f.group.Plain && !f.shows(spec.ShowsSends|spec.ShowsReceives):
+		return Name + " needs a line for each message at both ends, and Core.tla a whole run of states under our header; see tracecheck help recorders"
 	case !f.shows(spec.ShowsSends | spec.ShowsReceives):
 		return Name + " needs a line for each message at both ends, and the trace does not promise that"
 	case p.SignedCommits || p.UncheckedConfigs || p.VoteAnswersUnsent:
