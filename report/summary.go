@@ -446,7 +446,7 @@ func tooLittle(r *Report) string {
 			return fmt.Sprintf("%s, but the trace itself has problems, first at %s, %s %s", text, r.at(f.Pos), f.Rule.ID, f.Rule.Name)
 		}
 	}
-	if why := cmp.Or(r.Left.First(assume.Unchecked), r.Left.First(assume.Undecided)); why != "" {
+	if why := cmp.Or(r.Left.First(assume.Unchecked), r.Left.First(assume.Undecided)); !strings.HasSuffix(r.ofModule(), why) { // which follows
 		return text + ", but " + why
 	}
 	return text

@@ -22,7 +22,7 @@ type engine struct {
 const configuration = `INIT Begin NEXT NoStep
 CONSTANTS
     Term = {0}  Log = {}  Quorum = {}
-    OwnVote = TRUE  AsksEarly = TRUE  ByFormer = TRUE  SendsLate = FALSE  PastRequest = FALSE
+    OwnVote = TRUE  AsksEarly = TRUE  ByFormer = TRUE  SendsLate = FALSE  PastRequest = FALSE  MayFall = FALSE
     %s`
 
 const fastDefinitions = "SetsAt <- FastSetsAt  Configs <- FastConfigs"
@@ -37,7 +37,6 @@ func compile(g *spec.Group, replacements string) *engine {
 	o.Constants["Server"] = value.Interval(1, maxServers)
 	o.Constants["Voters"] = value.Apply(config(g, g.Voters), value.Int(1))
 	o.Constants["OnApply"] = truth(g.Profile.ConfigOnApply)
-	o.Constants["MayFall"] = truth(g.Profile.CommitMayFall)
 	o.Work = maxWorkOfAction
 	model := certain(tla.NewModel(m, o))
 	changes, _ := value.Elements(certain(model.Value("Changes", model.Initial()[0])))
