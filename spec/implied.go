@@ -89,7 +89,7 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 		candidate = a.Message.To
 	}
 	repeatsVote := s.vote.is(candidate) && s.term.is(term) && a.Kind != Send
-	if candidate == Nil || candidate == s.id || repeatsVote {
+	if candidate == Nil || candidate == s.id || repeatsVote || m.hasNotStood(m.server(candidate), term) {
 		return
 	}
 	c := m.server(candidate)
@@ -181,6 +181,9 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	term, msg := s.term.Lo.N, &a.Message
 	if a.After.Role == Follower && a.After.Has&HasTerm != 0 && m.leaderOf(term) == s.id {
 		s.resignedTerm = term
+	}
+	if m.Group.OfStates && (s.role >= Candidate || s.vote.is(s.id)) {
+		s.campaignTerms.add(term)
 	}
 	// A vote may be logged without its request. Remember the log with which s campaigns, to compare such a vote with it.
 	if s.campaignsOn(a) {

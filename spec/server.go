@@ -95,8 +95,9 @@ type server struct {
 	storedBy         Mark
 	lastVote         ballot    // the last one that a state has shown as stored
 	candidacies      []offered // the latest, oldest first
-	isJoining        bool      // it was started with other voters than the group, and has not shown those of its log since
-	hasAnsweredAhead bool      // a call has shown a vote or a copy that its last state lacks
+	campaignTerms    campaignTerms
+	isJoining        bool // it was started with other voters than the group, and has not shown those of its log since
+	hasAnsweredAhead bool // a call has shown a vote or a copy that its last state lacks
 
 	// Only with [Group.Implied].
 	candidacy    Message // the term and the log of its last election in which that log was known

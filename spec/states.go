@@ -31,6 +31,12 @@ func (m *Machine) prepareState(s *server, a *Action) {
 	if s.stored = (State{}); a.Stored != nil {
 		m.store(s, a.Stored)
 	}
+	s.campaignTerms.isKnown = s.campaignTerms.isKnown || s.lastLine == 0
+	if m.runBefore = (Run{}); m.seesCauses() {
+		m.runBefore = *m.Lineage.Run(m.Lineage.Find(a.After.lastTerm()))
+		m.votesByShownLog(s, &a.After)
+		m.datesCommit(s, &a.After)
+	}
 }
 
 // bootstraps gives s the first entries of its log, which no leader has written.
@@ -124,6 +130,7 @@ func (m *Machine) finishState(s *server, a *Action) {
 		}
 		previous = *e
 	}
+	m.holdsShownEntries(s, c, &m.runBefore)
 	if a.Stored == nil { // a vote that is shown counts as stored. The entries beside it need not be
 		m.storesVote(s, c)
 	} else {

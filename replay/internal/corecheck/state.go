@@ -15,6 +15,7 @@ type state struct {
 	role                spec.Role
 	memory, disk        durable
 	commit, config      value.Value
+	commitIndex         uint64
 	applied, hash       uint64
 	restarts, showsDisk bool
 
@@ -37,7 +38,7 @@ func (f *Follower) newState(a *spec.Action, log value.Value) *state {
 		memory:  durable{c.CurrentTerm, c.VotedFor, log},
 		commit:  prefix(log, f.logs.index(max(c.CommitIndex, c.SnapshotIndex))),
 		config:  config(f.group, c.Config),
-		applied: f.logs.index(c.AppliedIndex), hash: a.Hash,
+		applied: f.logs.index(c.AppliedIndex), hash: a.Hash, commitIndex: c.CommitIndex,
 	}
 	if s.role == spec.PreCandidate {
 		s.role = spec.Follower
@@ -63,9 +64,10 @@ func (f *Follower) newState(a *spec.Action, log value.Value) *state {
 // foresee shows the disk of a new state to itself, and to the earlier states of its server since the last crash.
 func (f *Follower) foresee(now *state) {
 	f.unstored[now.server] = slices.DeleteFunc(append(f.unstored[now.server], now), func(s *state) bool {
-		if s.isDecided = s.isDecided || now.restarts && s != now; !s.isDecided {
+		if !s.isDecided {
 			s.sees(now.disk)
 		}
+		s.isDecided = s.isDecided || now.restarts && s != now
 		return s.isDecided
 	})
 }
@@ -88,12 +90,12 @@ func (s *state) record() value.Value {
 	disk := value.Record([]string{"term", "vote", "log"}, []value.Value{number(d.term), number(uint64(d.vote)), d.log})
 	return value.Record([]string{
 		"i", "role", "term", "vote",
-		"log", "commit", "applied", "hash", "config",
+		"log", "commit", "commitIndex", "applied", "hash", "config",
 		"restarts", "disk", "showsDisk",
 		"keepsTerm", "keepsVote", "keeps",
 	}, []value.Value{
 		number(uint64(s.server)), value.String(s.role.String()), number(m.term), number(uint64(m.vote)),
-		m.log, s.commit, number(s.applied), number(s.hash), s.config,
+		m.log, s.commit, number(s.commitIndex), number(s.applied), number(s.hash), s.config,
 		truth(s.restarts), disk, truth(s.showsDisk),
 		truth(s.keepsTerm), truth(s.keepsVote), prefix(m.log, s.keeps),
 	})
