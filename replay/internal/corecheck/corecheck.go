@@ -19,7 +19,7 @@ const Name = "Core.tla"
 const (
 	// maxServers is how many servers the module is compiled for. They are the numbers of their ids.
 	maxServers = 32
-	// maxWork bounds the time for a group. The core keeps its whole history, so a state costs a unit for each entry and term so far.
+	// maxWork bounds the time for a group; see [Follower.cost].
 	maxWork = 40_000_000
 	// maxWaiting is how many states may wait to see what one of them stores. A later write binds its server from a later state on.
 	maxWaiting = 4096
@@ -56,7 +56,7 @@ func (f *Follower) Line(a *spec.Action) *spec.Breach {
 	}
 	log, isWhole := f.logs.read(a)
 	if !isWhole {
-		return f.Stop(a.Ref, `it needs each entry with its term, and no state shows some of this leader's; write more of them under "log"`)
+		return f.Stop(a.Ref, `it needs each entry with its term, and this leader has not shown them all; write more entries under "log"`)
 	}
 	s := f.newState(a, log)
 	f.foresee(s)
@@ -141,8 +141,7 @@ func (f *Follower) take(s *state) *spec.Breach {
 		f.engine = compile(f.group, fastDefinitions)
 		f.variables = f.engine.Initial()[0]
 	}
-	f.workLeft -= value.Size(f.variables[f.engine.place("made")]) + value.Size(f.variables[f.engine.place("top")])
-	if f.workLeft < 0 {
+	if f.workLeft -= f.cost(s); f.workLeft < 0 {
 		f.giveUp(s.ref, "it has reached its limit of work after allowing "+prose.Plural(f.Steps, "state")+", and the built-in machine went on alone; record shorter runs")
 		return nil
 	}
@@ -159,4 +158,13 @@ func (f *Follower) take(s *state) *spec.Breach {
 	}
 	f.Steps++
 	return nil
+}
+
+// cost estimates the work for a state. The core keeps its whole history, so that is a unit for each entry and each term so far.
+func (f *Follower) cost(s *state) int {
+	entries, terms := value.Size(f.variables[f.engine.place("made")]), value.Size(f.variables[f.engine.place("top")])
+	if s.restarts { // Crash compares each promise with each leader
+		return entries + terms + entries*terms/8
+	}
+	return entries + terms
 }
