@@ -21,6 +21,7 @@ type Records struct {
 	recent []uint64 // hashes of the latest lines, oldest first
 	next   int      // the place in recent after the last line, if that was sent again; otherwise 0
 	newest int64    // the highest time so far
+	last   int64    // the time of the last new line
 
 	envelopes *ingest.Envelopes `state:"-"`
 	stamps    ingest.Stamps     `state:"-"`
@@ -88,7 +89,7 @@ func (r *Records) isResent(origin string, line *ingest.Record) bool {
 	switch {
 	case r.next > 0 && r.next < len(r.recent) && r.recent[r.next] == hash:
 		r.next++
-	case isDated && stamp.Time < r.newest:
+	case isDated && stamp.Time < r.newest && stamp.Time != r.last:
 		r.next = slices.Index(r.recent, hash) + 1
 	default:
 		r.next = 0
@@ -99,7 +100,8 @@ func (r *Records) isResent(origin string, line *ingest.Record) bool {
 	if len(r.recent) == 2*maxResent {
 		r.recent = slices.Delete(r.recent, 0, maxResent)
 	}
-	r.recent, r.newest = append(r.recent, hash), max(r.newest, stamp.Time)
+	r.recent = append(r.recent, hash)
+	r.newest, r.last = max(r.newest, stamp.Time), stamp.Time
 	return false
 }
 

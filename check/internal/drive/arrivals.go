@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -25,6 +26,21 @@ type arrivals struct {
 
 	proved  map[string]int64 // by server: the time of the latest receipt that has proved something about its disk
 	excused bool             // a restart has come after such a receipt and is older, so it was not compared with what was proved
+
+	writers      map[string]spec.ID // of the first group, by the origin that envelopes name
+	sharesOrigin bool               // several servers have one origin, such as their host, so its lines are not the log of one process
+}
+
+// seeWriter takes a step from an origin, which may be empty.
+func (r *arrivals) seeWriter(origin string, a *spec.Action) {
+	if origin == "" || a.Group != 0 || len(r.writers) > maxHeaders {
+		return
+	}
+	if r.writers == nil {
+		r.writers = map[string]spec.ID{}
+	}
+	r.writers[origin] = cmp.Or(r.writers[origin], a.Server)
+	r.sharesOrigin = r.sharesOrigin || r.writers[origin] != a.Server
 }
 
 // receipt is a message that has arrived before any line has sent it.

@@ -59,19 +59,16 @@ func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
 		if !decode.TraitsOf(k.trace.adapter).Ordinary { // the lines of a trace name their servers
 			origin = ""
 		}
-		if err := k.takeLine(cmp.Or(server, origin), line); err != nil {
+		if err := k.takeLine(server, origin, line); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (k *Keyed) takeLine(server string, rec *ingest.Record) error {
+func (k *Keyed) takeLine(server, origin string, rec *ingest.Record) error {
 	k.clock.line = rec
-	if server != "" && k.story != nil {
-		k.story.Merged = true
-	}
-	out := k.records.decode(server, rec, &k.action)
+	out := k.records.decode(server, origin, rec, &k.action)
 	out, err := k.live.passOver(rec, &k.action, out)
 	if err != nil {
 		return err

@@ -56,12 +56,12 @@ func (r *records) Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 	if r.source == nil || !r.source.Next(rec) {
 		return out, false
 	}
-	return r.decode(string(rec.Key), rec, a), true
+	return r.decode("", string(rec.Key), rec, a), true
 }
 
-// decode gives a line to the decoder of its server, whose name may be empty.
-func (r *records) decode(server string, rec *ingest.Record, a *spec.Action) adapters.Outcome {
-	t := r.trace
+// decode gives a line to the decoder of its server, which the header of its record names, or else its origin. Both may be empty.
+func (r *records) decode(header, origin string, rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	t, server := r.trace, cmp.Or(header, origin)
 	if server != "" && r.servers[server] == nil && len(r.servers) < maxHeaders {
 		r.servers[server] = new(decode.New(t.adapter, t.Groups, server, server, [][]byte{rec.Data}))
 	}
@@ -76,6 +76,10 @@ func (r *records) decode(server string, rec *ingest.Record, a *spec.Action) adap
 	}
 	if out.Verdict == adapters.Checked && a.Server != spec.Nil && t.adapter.Against == "" {
 		r.place(rec, a)
+		r.arrivals.seeWriter(origin, a)
+	}
+	if story := r.driver.story; story != nil && server != "" {
+		story.Merged = header != "" || !r.arrivals.sharesOrigin
 	}
 	return out
 }

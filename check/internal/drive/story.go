@@ -32,7 +32,7 @@ func (d *Driver) beginStory(o Options) {
 		w.Backwards = t.backwards
 	}
 	if r, ok := t.Input.(*records); ok {
-		w.Log, w.Merged = func() string { return r.server }, r.source != nil
+		w.Log = func() string { return r.server }
 	}
 	d.story = w
 	d.Checker.Watch = w.See

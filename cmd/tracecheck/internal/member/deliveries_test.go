@@ -3,6 +3,7 @@ package member
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"hash/crc32"
@@ -50,8 +51,7 @@ var (
 // TestDeliveries: each sample, plain or in an envelope, has the verdict and the violations of its file, however it is cut.
 func TestDeliveries(t *testing.T) {
 	eachSample(t, func(t *testing.T, text []byte, random *rand.Rand) {
-		forms := []string{"CRI", "CRI in parts", "json-file"}
-		wrapped := inputtest.Named(forms[random.IntN(len(forms))]).Write([]inputtest.File{{Name: "log", Text: text}})[0].Text
+		wrapped := inEnvelopes(t, text, random)
 		for i, text := range [][]byte{text, wrapped} {
 			file := byFile(t, text)
 			for _, w := range slices.Concat(streams, topics) {
@@ -63,6 +63,25 @@ func TestDeliveries(t *testing.T) {
 			}
 		}
 	})
+}
+
+// inEnvelopes wraps the lines of a text as a runtime does, or Fluent Bit with the manual's settings, or Filebeat.
+func inEnvelopes(t *testing.T, text []byte, random *rand.Rand) (wrapped []byte) {
+	forms := []string{
+		"CRI", "CRI in parts", "json-file",
+		`{"@timestamp":1798686000.5,"log":%s,"cluster":"east","host":"box"}`,
+		`{"@timestamp":"2026-03-01T10:00:00.000Z","message":%s,"log":{"file":{"path":"/var/log/raft.log"}},"host":{"name":"box"}}`,
+	}
+	form := forms[random.IntN(len(forms))]
+	if form[0] != '{' {
+		return inputtest.Named(form).Write([]inputtest.File{{Name: "log", Text: text}})[0].Text
+	}
+	for line := range strings.Lines(string(text)) {
+		quoted, err := json.Marshal(strings.TrimSuffix(line, "\n"))
+		require.NoError(t, err)
+		wrapped = fmt.Appendf(wrapped, form+"\n", quoted)
+	}
+	return wrapped
 }
 
 // TestResentBatch: a producer sends some records of a healthy trace again, and the partition changes hands in between.
@@ -364,5 +383,15 @@ func TestBatchingProducers(t *testing.T) {
 			}
 			assert.NotEqual(t, never, report.VerdictOf(byGroup(t, [][]byte{sent, slices.Concat(batches...)})), sample)
 		}
+	}
+}
+
+// TestServersOfOneHost: the envelopes name one origin, but its starts are those of several servers, and no loss of data.
+func TestServersOfOneHost(t *testing.T) {
+	text, err := os.ReadFile(samples + "kraft/4.4-snapshots/trace.log")
+	require.NoError(t, err)
+	wrapped := inputtest.Named("Fluent Bit").Write([]inputtest.File{{Name: "box", Text: text}})[0].Text
+	for _, w := range topics {
+		assert.Equal(t, "conforms []", answerOf(w.deliver(t, cut(wrapped, seeded(t)))), w.name)
 	}
 }
