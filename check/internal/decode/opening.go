@@ -22,10 +22,14 @@ func (j Recogniser) Decides(head [][]byte) bool {
 		return true
 	}
 	lines := j.unwrapped(head, head)
-	if j.judge() == nil {
+	if len(lines) == 0 || j.judge() == nil {
 		return len(lines) > 0
 	}
-	// Some prefixes count only once several lines have them.
+	// A prefix counts only once several lines have it, and they outnumber what its tool has printed first.
+	last := lines[len(lines)-1]
+	if joint := ingest.JointOf([][]byte{last, last}); joint != nil && joint.OfContainers() && !j.NamesServers() {
+		return false
+	}
 	return j.isSure(lines) && slices.EqualFunc(lines, j.unwrapped(head, slices.Concat(head, head)), bytes.Equal)
 }
 

@@ -24,3 +24,15 @@ func TestEachSystemHasTopics(t *testing.T) {
 		require.NoError(t, src.Close())
 	}
 }
+
+// TestDecides: the banner shows the adapter, but too few lines show the prefix yet.
+func TestDecides(t *testing.T) {
+	head := [][]byte{[]byte("Attaching to n1-1"), []byte("n1-1  | ==> Starting Consul agent..."), []byte("n1-1  | Version: 'v1.7.3'")}
+	if (Recogniser{}).Decides(head) {
+		t.Error("the prefix would stay on the lines")
+	}
+	step := []byte("n1-1  | 2026-03-01T10:00:00.000Z [INFO]  agent.server.raft: election won: tally=2")
+	if !(Recogniser{}).Decides(append(head, step, step)) {
+		t.Error("steps with a prefix do not decide")
+	}
+}

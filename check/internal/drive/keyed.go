@@ -115,6 +115,7 @@ func (k Keyed) Finish() error {
 	if err := k.Driver.Finish(); err != nil {
 		return err
 	}
+	NoteReadOnce(k.Report, "a topic")
 	return k.live.settle() // only the finished report says which held findings rest on a guess
 }
 

@@ -56,8 +56,12 @@ func TestDeliveries(t *testing.T) {
 			file := byFile(t, text)
 			for _, w := range slices.Concat(streams, topics) {
 				want := answerOf(file)
-				if file[0].History != nil && w.name != "pipe" { // only finished input allows a history
+				switch { // see "What only finished input allows" in docs/live.md
+				case w.name == "pipe":
+				case file[0].History != nil:
 					want = "inconclusive []"
+				case strings.Contains(file[0].Summary.Doubt.Why, "if none are, add --whole-run"):
+					want = "conforms []"
 				}
 				assert.Equal(t, want, answerOf(w.deliver(t, cut(text, random))), "%s, wrapped: %v", w.name, i > 0)
 			}
