@@ -31,7 +31,8 @@ const (
 	maxResent = 2048 // a batch of at least so many lines is recognised if it comes again
 	maxBegun  = 1024 // a runtime cuts the longest line into so many records
 
-	whyResent = "sent twice"
+	// WhyResent is why a line of such a batch is ignored.
+	WhyResent = "sent twice"
 )
 
 // Records returns the reader of the records that begin with head.
@@ -61,7 +62,7 @@ func (r *Records) Lines(server string, rec *ingest.Record) iter.Seq2[string, *in
 	return func(yield func(string, *ingest.Record) bool) {
 		for origin, line := range r.envelopes.Open(rec) {
 			if line.Aside == "" && r.isResent(cmp.Or(server, origin), line) {
-				line = &ingest.Record{Ref: line.Ref, Aside: whyResent}
+				line = &ingest.Record{Ref: line.Ref, Aside: WhyResent}
 			}
 			if !yield(origin, line) {
 				return

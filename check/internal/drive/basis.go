@@ -100,6 +100,9 @@ func (t *Trace) assumedOfLines() (list assume.List) {
 			Unless: "two names in these lines are one server: the file has lines of several, and shows only later who is who",
 		})
 	}
+	if t.resends != nil && t.resends.mayBeRun {
+		list = append(list, noSecondRun)
+	}
 	if t.mixesServers() {
 		list = append(list, assume.Assumption{Kind: assume.NoRepeats, Text: "each line is from the server of the line before it"})
 	}

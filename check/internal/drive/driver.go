@@ -232,6 +232,9 @@ func (d *Driver) end() error {
 // line accounts for one line and replays it if it is an action.
 func (d *Driver) line(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) error {
 	d.trace.Groups.Follow(a)
+	if d.trace.resends != nil {
+		d.followResends(a, out)
+	}
 	if d.groups != nil && out.Verdict == adapters.Checked && !d.selected(a.Group) {
 		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
 	}

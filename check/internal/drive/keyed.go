@@ -127,6 +127,7 @@ func (k *Keyed) State() *State {
 	}
 	s := state(&k.records.Decoder)
 	s.Key = &savedKey{arrivals: k.records.arrivals, opening: k.records.opening, lines: k.records.lines, isGiven: k.judge.Given != nil}
+	s.Key.resends = k.trace.resends
 	for _, name := range slices.Sorted(maps.Keys(k.records.servers)) {
 		s.Key.servers = append(s.Key.servers, merge.SaveServer(name, k.records.servers[name]))
 	}
@@ -139,7 +140,8 @@ type savedKey struct {
 	arrivals *arrivals
 	opening  *opening
 	lines    decode.Records
-	isGiven  bool // the user has chosen the adapter
+	resends  *resends // nil in the states of earlier releases
+	isGiven  bool     // the user has chosen the adapter
 }
 
 // Keyed resumes the check of a key.
@@ -154,6 +156,7 @@ func (s *State) Keyed(o Options) *Keyed {
 		return k
 	}
 	r.arrivals, r.opening, r.lines = s.Key.arrivals, s.Key.opening, s.Key.lines
+	k.trace.resends = cmp.Or(s.Key.resends, k.trace.resends)
 	if s.Key.isGiven {
 		k.judge.Given = SavedAdapter(s)
 	}

@@ -39,8 +39,12 @@ const maxHeaders = 64
 func OpenPartition(src *ingest.Source, judge decode.Recogniser) (*Trace, error) {
 	lines, hasOrigins := judge.Partition(src)
 	t, err := OpenSource(lines, decode.Nameless, judge.Given)
-	if err != nil || !hasOrigins || !decode.TraitsOf(t.adapter).Ordinary {
-		return t, err
+	if err != nil {
+		return nil, err
+	}
+	if !hasOrigins || !decode.TraitsOf(t.adapter).Ordinary {
+		t.resends = newResends()
+		return t, nil
 	}
 	r := &records{name: t.Name, source: lines, Decoder: t.Input.(*decode.Stream).Decoder}
 	return r.traceOf(t.adapter, t.Groups), nil
@@ -49,6 +53,7 @@ func OpenPartition(src *ingest.Source, judge decode.Recogniser) (*Trace, error) 
 func (r *records) traceOf(a *decode.Choice, groups *spec.Groups) *Trace {
 	r.servers, r.current, r.arrivals = map[string]*decode.Decoder{}, &r.Decoder, &arrivals{}
 	r.trace = newTrace(r, r.name, groups, a)
+	r.trace.resends = newResends()
 	return r.trace
 }
 

@@ -26,6 +26,8 @@ type Trace struct {
 	calls      decode.Input // read after Input; nil unless the calls of the run have their own files
 	readsCalls bool
 
+	resends *resends // nil unless the lines are the records of a topic
+
 	cluster *roster.Cluster // as which its logs were sorted; may be nil
 
 	unnamedDisks bool // it has several metadata logs of Kafka, and neither an id nor the user says that they are one cluster
