@@ -94,7 +94,7 @@ func (u *Unseen) Next() string {
 	case how == "" && u.lacksOffers():
 		return "record the RPCs too, which show the log that each candidate offers (tracecheck help recorders)"
 	case how == "" && u.way == viaStates && !u.hasCalls && u.shown.has(everyStep):
-		return "record the RPCs too, so that each reply is compared with the states (tracecheck help recorders)"
+		return "record the RPCs too, to compare replies with states (tracecheck help recorders)"
 	case how == "" && ofOtherWay == 0:
 		return ""
 	case how == "", u.way == viaCalls && ofOtherWay > gain:

@@ -8,7 +8,7 @@ import (
 // Bug is one of the classic bugs of a Raft. A pass names those that its recording could not have shown; see [Unseen].
 type Bug struct {
 	ID    string       // such as "double-vote"; it never changes
-	Theme string       // what it has in common with some others, such as "what a restart keeps"
+	Theme string       // what it has in common with some others, such as "restarts"
 	Does  string       // follows the words "the server"
 	Rules []*spec.Rule // each catches it at the step where it acts
 
@@ -17,10 +17,14 @@ type Bug struct {
 
 // The themes.
 const (
-	ofElections = "votes and their majorities"
-	ofCommits   = "the majorities of commits"
-	ofHoldings  = "what a server holds"
-	ofRestarts  = "what a restart keeps"
+	ofElections       = "elections"
+	ofCommits         = "a leader's commits"
+	ofReplication     = "replication"
+	ofTruncation      = "truncation"
+	ofFollowerCommits = "a follower's commits"
+	ofApplying        = "applying"
+	ofSnapshots       = "snapshots"
+	ofRestarts        = "restarts"
 )
 
 // Bugs returns the classic bugs. Those of one theme stand together.
@@ -35,13 +39,13 @@ func Bugs() []Bug {
 		{"minority-commits", ofCommits, "commits without a majority, also by counting stale replies", rules(spec.CommitQuorum), everyStep | commits | copies | extents},
 		{"old-term-commit", ofCommits, "commits an entry of an earlier term by counting its copies, as in Figure 8", rules(spec.CommitCurrentTerm),
 			everyStep | commits | copies | extents | entryTerms | exactLogs},
-		{"false-ack", ofHoldings, "acknowledges more than it has checked or stored", rules(spec.AckMatchesLog), acknowledgements | logs | exactLogs},
-		{"prev-unchecked", ofHoldings, "accepts entries without comparing the one before", rules(spec.PrevMatch), ofFollowers | entries | exactLogs | heartbeats},
-		{"stale-truncation", ofHoldings, "drops entries on a late request", rules(spec.TruncateNeedsConflict), ofFollowers | exactLogs},
-		{"commit-uncapped", ofHoldings, "as a follower, commits beyond what the request has matched, and so an entry that its leader lacks", rules(spec.FollowerCommitMatched), ofFollowers | followerCommits | leaderLogs},
-		{"commit-falls", ofHoldings, "lowers its commit index", rules(spec.CommitMonotonic), everyStep | followerCommits | restartLines},
-		{"early-apply", ofHoldings, "applies an entry that is not committed", rules(spec.ApplyCommitted), everyStep | applies | followerCommits},
-		{"old-snapshot", ofHoldings, "installs a snapshot that is older than what it has",
+		{"false-ack", ofReplication, "acknowledges more than it has checked or stored", rules(spec.AckMatchesLog), acknowledgements | logs | exactLogs},
+		{"prev-unchecked", ofReplication, "accepts entries without comparing the one before", rules(spec.PrevMatch), ofFollowers | entries | exactLogs | heartbeats},
+		{"stale-truncation", ofTruncation, "drops entries on a late request", rules(spec.TruncateNeedsConflict), ofFollowers | exactLogs},
+		{"commit-uncapped", ofFollowerCommits, "as a follower, commits beyond what the request has matched, and so an entry that its leader lacks", rules(spec.FollowerCommitMatched), ofFollowers | followerCommits | leaderLogs},
+		{"commit-falls", ofFollowerCommits, "lowers its commit index", rules(spec.CommitMonotonic), everyStep | followerCommits | restartLines},
+		{"early-apply", ofApplying, "applies an entry that is not committed", rules(spec.ApplyCommitted), everyStep | applies | followerCommits},
+		{"old-snapshot", ofSnapshots, "installs a snapshot that is older than what it has",
 			rules(spec.InstallKeepsCommitted, spec.InstallKeepsApplied, spec.StaleSnapshotRefused), snapshots | followerCommits},
 		{"term-lost", ofRestarts, "forgets its term at a restart", rules(spec.RestartKeepsTerm), restartTerms | votes},
 		{"vote-lost", ofRestarts, "forgets its vote at a restart", rules(spec.RestartKeepsVote), restartVotes | votes},

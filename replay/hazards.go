@@ -58,6 +58,10 @@ var knownFaults = []knownFault{
 		library: "hashicorp", rules: []string{"C08"}, about: "skipped command", issue: "a known fault of hashicorp/raft, which can drop a batch of commands during Shutdown",
 		remedy: "let the state machine ignore all commands once Shutdown is called",
 	},
+	{
+		hazard: "two-pending-changes", issue: "two changes of the voters at once",
+		remedy: "refuse a change of the voters while an earlier one is not applied. With configOnApply, M01 allows the proposal, and M09 is broken once a quorum is counted across both",
+	},
 	// KRaft's machine names these three as causes itself, since other faults break the same rules.
 	{
 		hazard: "candidate-again", issue: "a fault of Kafka 4 (QuorumState.initialize)",
@@ -117,6 +121,7 @@ var unproved = assume.List{
 	{Kind: assume.SignedCommits, Text: "it is safe to ignore the entries after the last signature in elections (signedCommits)"},
 	{Kind: assume.TermFirst, Text: "a crash that loses a term also loses the entries of that term"},
 	{Kind: assume.JointGivenUp, Text: "it is safe to leave a joint configuration for other voters than its new ones"},
+	{Kind: assume.LeaderResumes, Text: "a leader that restarts with all its entries may resume its term"},
 	{Kind: assume.FreshReads, Text: "the reads without a BeginRead line were not stale"},
 	{Kind: assume.InstantVoters, Text: "BecomeObserver and BecomeVoter change the voters safely, although no entry of the log holds the change"},
 	{Kind: assume.LaterCommit, Text: "it is safe for a server to learn a commit that was made in a later term than its own"},

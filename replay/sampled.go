@@ -35,6 +35,9 @@ func (t *trial) blameHook(f *Finding) {
 	if _, isNear := t.suspected[f.Server]; isNear && !slices.Contains(ofAllInstances, f.Rule) {
 		causes = append(causes, fmt.Sprintf("if a killed instance of %s was still recorded, stop that when the test kills it", t.group.NameOf(f.Server)))
 	}
+	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
+		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
+	}
 	if f.strength == ifComplete {
 		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
 	}

@@ -49,7 +49,12 @@ func (t *trial) noteStates(s *Summary) {
 		s.note("unread", "no rule looks at the keys "+strings.Join(keys, ", "))
 	}
 	if g.Conventions.Holds(conventions.CommitQuorum) {
-		s.note("quorum", `a configuration has "commitQuorum", which is outside the proof of Raft, so no commit was checked for its majority`)
+		s.note("quorum", `"commitQuorum" is outside the proof of Raft, so no commit's majority was counted`)
+	}
+	for i := range g.Servers() {
+		if id := spec.ID(i + 1); t.announced.Has(id) && g.Conventions.Holds(conventions.States) {
+			s.Cover(Aspect{Topic: "restart of " + g.NameOf(id), Text: "server " + g.NameOf(id) + ", which has no state after its last restart"})
+		}
 	}
 	if t.changedAt != 0 && !t.hasChanges {
 		s.Cover(Aspect{Topic: "members", Text: "the changes of the voters", Needs: `"config" in each entry that sets one`})

@@ -15,19 +15,23 @@ func (w *writer) briefAccount(r *Report) {
 	if r.Adapter == "" {
 		return
 	}
-	l, s := &r.Lines, r.Summary
-	for _, reason := range l.Reasons {
-		if r.decides(reason) {
-			w.field("unread", 100, r.describe(reason))
-		}
+	s := r.Summary
+	for _, text := range r.decisiveUnread() {
+		w.field("unread", 100, text)
 	}
-	if r.withoutLogs() {
-		w.aspects(r, "", false)
-		return
-	}
-	if s.Verdict == replay.Inconclusive && s.Unanswered {
+	if s.Verdict == replay.Inconclusive && s.Unanswered && !r.withoutLogs() {
 		w.advice(r)
 	}
+	w.aspects(r, r.amount(), false)
+}
+
+// amount says how many lines were checked against how many rules. It is empty if the input has no logs.
+func (r *Report) amount() string {
+	if r.Adapter == "" || r.withoutLogs() {
+		return ""
+	}
+	l, s := &r.Lines, r.Summary
+
 	var parts []string
 	if l.Read > 0 || s.Disks.Partitions == 0 {
 		parts = append(parts, prose.Thousands(l.Checked)+" of "+prose.Plural(l.Read, "line"))
@@ -36,7 +40,17 @@ func (w *writer) briefAccount(r *Report) {
 	if n := count["broken"] + count["verified"] + count["assumed"]; n > 0 || parts == nil {
 		parts = append(parts, prose.Plural(n, "rule"))
 	}
-	w.aspects(r, fmt.Sprintf("%s, with adapter %s (-v says more)", strings.Join(parts, " against "), r.Adapter), false)
+	return fmt.Sprintf("%s, with adapter %s (-v says more)", strings.Join(parts, " against "), r.Adapter)
+}
+
+// decisiveUnread describes the lines that were not checked and that decide the exit status.
+func (r *Report) decisiveUnread() (texts []string) {
+	for _, reason := range r.Lines.Reasons {
+		if r.decides(reason) {
+			texts = append(texts, r.describe(reason))
+		}
+	}
+	return texts
 }
 
 // decides reports whether lines that were not checked are why the trace does not pass.

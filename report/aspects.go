@@ -45,8 +45,10 @@ func (r *Report) uncheckedInShort() (unchecked []string) {
 		case a.Checked:
 		case a.Topic == "times":
 			gaps = briefGaps(a.Text)
-		case a.Needs != "":
+				case a.Needs != "":
 			unchecked = append(unchecked, a.Text+" (that needs "+a.Needs+")")
+		case a.Topic == replay.TopicData && r.isOfTest(): // their logs may have been compared
+			unchecked = append(unchecked, strings.Replace(a.Text, "the servers hold", "the state machines hold", 1))
 		default:
 			unchecked = append(unchecked, strings.Replace(a.Text, "the replication of entries", "replication", 1))
 		}
@@ -91,10 +93,9 @@ func (w *writer) aspects(r *Report, amount string, inFull bool) {
 
 // aspect writes texts beside a label that is wider than those of [writer.field]. Each text begins a line.
 func (w *writer) aspect(label string, texts ...string) {
-	const labelWidth = len("not checked  ")
 	for _, text := range texts {
 		if text != "" {
-			w.wrapped("  "+label+strings.Repeat(" ", labelWidth-len(label)), 100, text)
+			w.wrapped(wideMargin(label), 100, text)
 			label = ""
 		}
 	}
@@ -132,6 +133,7 @@ func (w *writer) uncheckedOfPasses(rs []*Report) {
 	if line != "" && passes < uint64(len(rs)) { // it follows the summary of another trace, and is not about that one
 		line = "among the passes: " + line
 	}
-	w.aspect("not checked", line)
-	w.unseen(unseenInPasses(rs))
+	unseen := unseenInPasses(rs)
+	w.aspect("not checked", line, untestedInPasses(rs), missedBugs(unseen))
+	w.aspect("next", firstAddition(unseen))
 }

@@ -42,13 +42,12 @@ func (w *writer) hazards(r *Report) {
 	}
 }
 
-// unproved writes what the safety of the trace's steps rests on. Nearly every cluster is bootstrapped, so only -v and --spec say that.
-func (w *writer) unproved(r *Report, verbose bool) {
-	var texts []string
+// unproved returns what the safety of the trace's steps rests on. Nearly every cluster is bootstrapped, so only -v and --spec say that.
+func (r *Report) unproved(verbose bool) (texts []string) {
 	for _, a := range r.Summary.Unproved {
 		if verbose || r.Summary.Module != nil || a.Kind != assume.Bootstrap {
 			texts = append(texts, "that "+a.Text)
 		}
 	}
-	w.aspect("assumed", texts...)
+	return texts
 }

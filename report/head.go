@@ -227,7 +227,7 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 
 // fieldOrSteps is [writer.field] for a text that may be the steps of a repair.
 func (w *writer) fieldOrSteps(label string, width int, text string) {
-	if !w.steps(fmt.Sprintf("  %-8s", label), advice.Numbered(text)) {
+	if !w.steps(w.margin(label), advice.Numbered(text)) {
 		w.field(label, width, text)
 	}
 }

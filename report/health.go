@@ -88,7 +88,7 @@ func (w *writer) members(h *health.Health) {
 	}
 	_ = columns.Flush() // a builder cannot fail
 	for row := range strings.Lines(text.String()) {
-		w.printf("        %s\n", strings.TrimRight(row, " \n"))
+		w.printf("%s%s\n", w.margin("")[2:], strings.TrimRight(row, " \n"))
 	}
 }
 

@@ -60,14 +60,12 @@ func (w *writer) mappingLines(label string, lines []string) {
 	}
 }
 
-// unknownEvents lists the events that show values of Raft, and that were taken for no step.
-func (w *writer) unknownEvents(r *Report) {
+// unknownEventsText lists the events that show values of Raft, and that were taken for no step.
+func (r *Report) unknownEventsText() string {
 	const most = 8
 	titles := r.unknownEvents()
 	if len(titles) > most {
 		titles = append(slices.Clip(titles[:most]), prose.Plural(len(titles)-most, "other"))
 	}
-	if titles != nil {
-		w.field("unknown", 100, "these events were taken for no step: "+strings.Join(titles, ", "))
-	}
+	return after("these events were taken for no step: ", strings.Join(titles, ", "))
 }

@@ -14,10 +14,10 @@ import (
 // maxRoster is how many servers and guesses a summary lists without -v.
 const maxRoster = 9
 
-// roster writes the servers of a trace with their logs, unless there is only one log.
-func (w *writer) roster(r *Report) {
+// roster returns the servers of a trace with their logs, unless there is only one log.
+func (r *Report) roster() string {
 	if len(r.Servers) == 0 || len(r.Servers) == 1 && len(r.Servers[0].Logs) == 1 {
-		return
+		return ""
 	}
 	var parts []string
 	for _, s := range r.Servers[:min(len(r.Servers), maxRoster)] {
@@ -30,7 +30,7 @@ func (w *writer) roster(r *Report) {
 	if r.Cluster != "" {
 		text = "of " + r.Cluster + ": " + text
 	}
-	w.aspect("servers", text)
+	return text
 }
 
 // logsOf lists the logs of a server, without the folder of the trace.
@@ -58,8 +58,8 @@ func (r *Report) guessedWriters() assume.List {
 	return slices.DeleteFunc(writers, func(a assume.Assumption) bool { return !a.Local })
 }
 
-// guessed writes the first of some guesses, each with what suggested it. It leaves out those that a question has.
-func (w *writer) guessed(r *Report, guesses assume.List, most int) {
+// guessed returns the first of some guesses, each with what suggested it. It leaves out those that a question has.
+func (r *Report) guessed(guesses assume.List, most int) []string {
 	asked := r.questions()
 	var texts []string
 	for _, a := range guesses {
@@ -71,7 +71,13 @@ func (w *writer) guessed(r *Report, guesses assume.List, most int) {
 	if more := len(texts) - most; more > 0 {
 		texts = append(texts[:most], prose.Plural(more, "more thing")+", which -v lists")
 	}
-	w.aspect("guessed", texts...)
+	return texts
+}
+
+// briefGuesses returns the guesses about who wrote a log, and which logs belong together.
+func (r *Report) briefGuesses() []string {
+	writers := r.guessedWriters()
+	return r.guessed(append(writers, r.guessedLinks()...), min(maxQuestions+len(writers), maxRoster))
 }
 
 func aside(text string) string {

@@ -180,22 +180,20 @@ func Untested(sum []replay.Situation) string {
 // Thoroughness writes what the passes of a run leave open, below its last verdict: the notes that the short summaries
 // have left out, each once, and the situations that never occurred. all lists every situation.
 //
-// Unless all is set, the situations are mentioned only if a trace is from the user's own recorder.
+// Unless all is set, the situations are listed only with -v, and if a trace is from the user's own recorder.
 func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
-	w := &writer{w: out}
+	w := &writer{w: out, isWide: true}
 	w.sharedNotes(rs, o)
+	w.isWide = false
 	sum := SituationsOf(rs)
 	ofTests := slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.OwnRecorder })
-	passed := slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.Verdict == replay.Conforms })
-	switch text := Untested(sum); {
+	switch {
 	case w.err != nil:
 	case all && o.Verbose:
 		w.seen(sum)
 		w.absent(absentOf(sum))
 	case all, o.Verbose && ofTests:
 		return Situations(out, sum)
-	case ofTests && passed && text != "":
-		w.field("never", 100, text+" (--situations says how to cause them)")
 	}
 	return w.err
 }
@@ -204,8 +202,8 @@ func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
 func Covered(out io.Writer, r *Report) error {
 	w := &writer{w: out}
 	w.aspects(r, "", false)
-	if u := r.Summary.Unseen; u != nil && r.mayReassure() {
-		w.unseenBugs(u)
+	if r.mayReassure() {
+		w.aspect("", missedBugs(r.Summary.Unseen))
 	}
 	return w.err
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
@@ -41,7 +42,7 @@ func (w *writer) stalls(r *Report) {
 		for _, s := range alike {
 			w.field("stall", 100, r.stallSentence(s))
 		}
-		w.field("", 100, alike[0].Advice)
+		w.field("next", 100, alike[0].Advice)
 	}
 }
 
@@ -57,11 +58,13 @@ var stageClauses = map[stall.Stage]string{
 
 var testClauses = map[string]string{"failed": "; its test failed", "started": "; its test did not end"}
 
+var stallOpenings = map[string]string{"failed": "; its test failed", "started": "; its test hangs"}
+
 // howItEnds returns the end of the headline, about the test and the stalls. It is usually empty.
 func (r *Report) howItEnds() string {
 	text, stalls := testClauses[r.Summary.TestResult], r.Summary.Stalls
 	if len(stalls) > 0 {
-		text += "; it ends in a stall: " + fmt.Sprintf(stageClauses[stalls[0].Stage], stalls[0].Server)
+		text = cmp.Or(stallOpenings[r.Summary.TestResult], "; it ends") + " in a stall: " + fmt.Sprintf(stageClauses[stalls[0].Stage], stalls[0].Server)
 	}
 	if len(stalls) > 1 {
 		text += " (and " + prose.Plural(len(stalls)-1, "more stall") + ")"

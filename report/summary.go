@@ -20,6 +20,8 @@ import (
 func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
+	hasTable := s.Verdict == replay.Conforms && !o.Verbose
+	w.isWide = hasTable
 	w.printf("%s: %s%s: %s\n", r.verdict(), r.emergency(), r.shortName(o)+r.besideLogs(), r.afterEmergency())
 	w.skipped(r.Use)
 	w.hazards(r)
@@ -29,7 +31,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
 			w.data(r) // "was anything lost?" deserves an answer even then
 		}
-		w.guessed(r, r.guessedLinks(), 1)
+		w.aspect("guessed", r.guessed(r.guessedLinks(), 1)...)
 		notable := r.Notable()
 		w.unexplained(r, notable[:min(len(notable), 1)])
 		return w.err
@@ -59,6 +61,10 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if standsAbove || listsRules {
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.repeats })
 	}
+	isAdvised := slices.ContainsFunc(entries, func(e entry) bool { return e.Next != "" })
+	if hasTable && r.isOfTest() && !r.hasRows() && !isAdvised { // a test changes its leaders on purpose
+		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.incident == nil })
+	}
 	w.head(r, entries, "  ")
 	if listsRules && hasCause {
 		w.brokenRules(r)
@@ -66,6 +72,11 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.data(r)
 	w.unreadData(r)
 	w.history(r)
+	if hasTable {
+		w.passTable(r, o, isAdvised || r.Health.Headline() != "" )
+		return w.err
+	}
+
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
@@ -83,19 +94,18 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if u := s.Unseen; u != nil && r.hasRows() && s.Verdict == replay.Inconclusive && s.Unanswered {
 		w.field("more", 100, u.Next())
 	}
-	w.notes(r, o.Verbose)
-	w.unproved(r, o.Verbose)
-	if o.Verbose || s.Verdict == replay.Conforms { // an event that was not read may hide a fault
-		w.unknownEvents(r)
+	for _, note := range r.notes(o.Verbose) {
+		w.fieldOrSteps(note.Topic, 100, note.Text)
 	}
+	w.aspect("assumed", r.unproved(o.Verbose)...)
 	if o.Verbose {
+		w.field("unknown", 100, r.unknownEventsText())
 		w.otherUnexplained(r)
-		w.guessed(r, r.Assumed.Guesses(), len(r.Assumed))
+		w.aspect("guessed", r.guessed(r.Assumed.Guesses(), len(r.Assumed))...)
 		w.leftOut(r)
 	} else {
-		w.roster(r)
-		writers := r.guessedWriters()
-		w.guessed(r, append(writers, r.guessedLinks()...), min(maxQuestions+len(writers), maxRoster))
+		w.aspect("servers", r.roster())
+		w.aspect("guessed", r.briefGuesses()...)
 	}
 	if o.Verbose && r.Adapter != "" {
 		w.fullAccount(r)
@@ -105,7 +115,8 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	return w.err
 }
 
-func (w *writer) notes(r *Report, verbose bool) {
+// notes returns the notes to print, each with its place.
+func (r *Report) notes(verbose bool) (notes []replay.Note) {
 	for _, note := range r.Summary.Notes {
 		if !verbose && r.isForVerbose(note) {
 			continue
@@ -113,8 +124,9 @@ func (w *writer) notes(r *Report, verbose bool) {
 		if note.At != 0 && r.Place != nil {
 			note.Text = r.at(r.Place(note.At)) + ": " + note.Text
 		}
-		w.fieldOrSteps(note.Topic, 100, note.Text)
+		notes = append(notes, note)
 	}
+	return notes
 }
 
 // shortName names the trace by the folder of its files. Other traces may share that folder, so among many the files
@@ -136,13 +148,19 @@ func (r *Report) Short(o TextOptions) bool {
 
 // headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
-	gravest := cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers())
+	if r.Summary.Verdict == replay.Conforms {
+		return r.passHeadline()
+	}
+	gravest := r.gravest()
 	if !r.mayReassure() || r.Summary.Verdict == replay.Loss { // the outcome is worse than any state
 		return joinClauses(gravest, outcome(r), r.worstOfState(), r.worstIncident(true)) + r.ofModule() + r.howItEnds()
 	}
 	state := r.worstOfState()
-	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r), r.countOfUnseen()) + r.ofModule() + r.howItEnds()
+	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r)) + r.ofModule() + r.howItEnds()
 }
+
+// gravest returns the news that comes before any state and any verdict, or "".
+func (r *Report) gravest() string { return cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers()) }
 
 // ofModule adds what the built-in specification says, if it was asked.
 func (r *Report) ofModule() string {

@@ -39,6 +39,7 @@ type writer struct {
 	err error
 
 	repairs []string // those whose steps it has written
+	isWide  bool     // every label has the width of "not checked"
 }
 
 func (w *writer) printf(format string, args ...any) {
@@ -200,7 +201,7 @@ func (w *writer) field(label string, width int, text string) {
 	if text == "" {
 		return
 	}
-	line := fmt.Sprintf("  %-8s", label)
+	line, indent := w.margin(label), w.margin("")
 	used := len(line)
 	words := wordsOf(text)
 	for i, word := range words {
@@ -208,15 +209,25 @@ func (w *writer) field(label string, width int, text string) {
 			word += " "
 		}
 		n := utf8.RuneCountInString(word)
-		if used+n > width && used > 10 {
+		if used+n > width && used > len(indent) {
 			w.printf("%s\n", strings.TrimRight(line, " "))
-			line, used = "          ", 10
+			line, used = indent, len(indent)
 		}
 		line += word
 		used += n
 	}
 	w.printf("%s\n", strings.TrimRight(line, " "))
 }
+
+// margin returns a label, padded to the width of its column.
+func (w *writer) margin(label string) string {
+	if w.isWide {
+		return wideMargin(label)
+	}
+	return fmt.Sprintf("  %-8s", label)
+}
+
+func wideMargin(label string) string { return fmt.Sprintf("  %-*s", len("not checked  "), label) }
 
 // excerpt shows the pieces of the source line that matter, with carets below.
 func excerpt(w *writer, f *Finding, o TextOptions) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/replay"
 )
 
@@ -17,36 +18,47 @@ func (r *Report) unseenInPass() *replay.Unseen {
 	return r.Summary.Unseen
 }
 
-// countOfUnseen returns the clause for the first line of a pass, or "".
-func (r *Report) countOfUnseen() string {
-	u, all := r.unseenInPass(), len(replay.Bugs())
-	switch {
-	case u == nil:
+// missedBugs counts by their themes the classic bugs that a recording may miss. It is empty if there are none.
+func missedBugs(u *replay.Unseen) string {
+	if u == nil || len(u.Bugs) == 0 {
 		return ""
-	case len(u.Bugs) == 0:
-		return fmt.Sprintf("this recording can show all %d classic bugs", all)
 	}
-	return fmt.Sprintf("this recording cannot show %d of %d classic bugs", len(u.Bugs), all)
+	var counts []string
+	for _, bugs := range byTheme(u) {
+		counts = append(counts, fmt.Sprintf("%d in %s", len(bugs), bugs[0].Theme))
+	}
+	return fmt.Sprintf("the recording may miss %d of %d classic bugs: %s", len(u.Bugs), len(replay.Bugs()), strings.Join(counts, ", "))
 }
 
-// unseen lists some bugs by their themes, and the next step. u may be nil.
+func byTheme(u *replay.Unseen) [][]replay.Bug {
+	return lists.GroupBy(u.Bugs, func(b replay.Bug) string { return b.Theme })
+}
+
+// firstAddition returns the next step after a pass, without the alternative that its second sentence offers. u may be nil.
+func firstAddition(u *replay.Unseen) string {
+	if u == nil {
+		return ""
+	}
+	step, _, _ := strings.Cut(u.Next(), ". ")
+		return strings.Replace(step, " of them", " of those bugs", 1)
+
+}
+
+// unseen lists the ids of some bugs by their themes, and the next step. u may be nil.
 func (w *writer) unseen(u *replay.Unseen) {
 	if u == nil {
 		return
 	}
-	w.unseenBugs(u)
-	w.field("next", 100, u.Next())
-}
-
-func (w *writer) unseenBugs(u *replay.Unseen) {
-	label, ids := "unseen", []string(nil)
-	for i, b := range u.Bugs {
-		ids = append(ids, b.ID)
-		if i+1 == len(u.Bugs) || u.Bugs[i+1].Theme != b.Theme {
-			w.field(label, 100, b.Theme+": "+strings.Join(ids, ", "))
-			label, ids = "", nil
+	label := "unseen"
+	for _, bugs := range byTheme(u) {
+		var ids []string
+		for _, b := range bugs {
+			ids = append(ids, b.ID)
 		}
+		w.field(label, 100, bugs[0].Theme+": "+strings.Join(ids, ", "))
+		label = ""
 	}
+	w.field("next", 100, u.Next())
 }
 
 // unseenInPasses returns the bugs that none of the passes could have shown, or nil.

@@ -86,7 +86,7 @@ func (m *Machine) promisesOwnCopy(s *server, n uint64) {
 // revealsEarlierCount is [Machine.countsCopies] for a commit that s shows only after its leadership has ended. The answers that it
 // may have counted had no lines, so they were no promises until now.
 func (m *Machine) revealsEarlierCount(s *server, n uint64) {
-	isOwnCount := max(m.MaxCommit, s.commitLimit.N) < n && n <= s.commit.Hi.N && !s.commit.open()
+	isOwnCount := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd) < n && n <= s.commit.Hi.N && !s.commit.open()
 	if !isOwnCount || !m.isOrderedRun() || !m.logs(conventions.FollowerLogs) {
 		return
 	}

@@ -17,9 +17,24 @@ func (m *Machine) proposesInState(s *server, a *Action) {
 		return
 	}
 	s.configs[1] = s.configs[0] // a win on this line has taken the new one already
+	m.risksSecondChange(s, changes[0].Config)
 	m.proposesConfig(s, &Action{Entries: changes})
 	for i := range changes {
 		m.configWritten(s, &changes[i])
+	}
+}
+
+// risksSecondChange notes a leader that proposes other voters while an earlier change of them is not committed. With
+// [Profile.ConfigOnApply] that breaks no rule until a quorum is counted across both.
+func (m *Machine) risksSecondChange(s *server, next ConfigID) {
+	last, has := m.latest(s)
+	if !m.Group.Profile.ConfigOnApply || has != Holds || next == 0 || last.config == 0 {
+		return
+	}
+	bothChangeVoters := !m.sameVoters(s.configs[1], last.config) && !m.sameVoters(last.config, next)
+	if bothChangeVoters && last.tip.Index > max(m.MaxCommit, m.action.After.CommitIndex) {
+		m.risks("two-pending-changes", "leader %s proposed %s while the change at %s was not committed",
+			m.Name(s.id), m.configText(m.Group.ConfigOf(next)), m.TipText(last.tip))
 	}
 }
 
@@ -38,8 +53,8 @@ func (m *Machine) usesConfigOfLog(s *server, c *State) {
 	}
 	applied, committed := l.End, l.End
 	if m.Group.Profile.ConfigOnApply {
-		applied = max(c.AppliedIndex, c.SnapshotIndex)
-		committed = max(applied, s.commit.Lo.N, s.formerCommit.N, s.commitBeforeRestart)
+		applied = c.AppliedIndex // a snapshot that it has received may still wait to be applied
+		committed = max(applied, c.SnapshotIndex, s.commit.Lo.N, s.formerCommit.N, s.commitBeforeRestart)
 	}
 	due, truth := m.configBetween(l.Base, applied, committed, c.Config)
 	s.isJoining = s.isJoining && truth != Holds

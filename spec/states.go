@@ -84,6 +84,7 @@ func (m *Machine) stepOfState(s *server, a *Action) {
 	switch {
 	case a.Kind == Timeout && c.VotedFor != Nil && c.VotedFor != s.id && m.Group.Profile.SelfVoteOnTimeout:
 		m.reportCandidateForOther(s, c)
+	case a.Kind == BecomeLeader && m.resumes(s, c):
 	case a.Kind == BecomeLeader:
 		m.gatherVotes(s, c.CurrentTerm)
 		fallthrough
@@ -139,6 +140,14 @@ func (m *Machine) finishState(s *server, a *Action) {
 	if a.HasHash && c.AppliedIndex > 0 {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: c.AppliedIndex, Hash: a.Hash})
 	}
+}
+
+// stateIsNotAhead reports whether the state that shows a vote has a log which allows that vote.
+func (m *Machine) stateIsNotAhead(r *request) bool {
+	const end = HasLastIndex | HasLastTerm
+	c := &m.action.After
+	own := offered{lastIndex: c.LastIndex, lastTerm: c.LastTerm}
+	return m.ofState && c.Has&end == end && !own.outranks(r.LogIndex, r.LogTerm)
 }
 
 // maxCandidacies is for how many of its elections the log of a candidate is remembered.

@@ -6,6 +6,12 @@ package spec
 // store takes what a line shows to be on the disk of s, and delivers the answers that have waited for it.
 func (m *Machine) store(s *server, disk *State) {
 	s.stored, s.storedBy = *disk, m.by
+	m.acknowledgesDisk(s)
+}
+
+func (m *Machine) acknowledgesDisk(s *server) {
+	disk := &s.stored
+
 	// A commit counts the copies of an entry of the leader's own term. The answer may leave after s has entered a later term.
 	leader := m.leaderOf(disk.LastTerm)
 	if leader == s.id {
@@ -109,7 +115,8 @@ func (m *Machine) becauseStored(b *Breach, s *server) {
 		}
 		return "log " + disk.Last()
 	}
-	b.Help = sprintf(`only what is "stored" counts towards a majority, and %s itself has stored %s`, m.Name(s.id), describe(&s.stored))
+		b.Message += sprintf("; %s itself has stored %s", m.Name(s.id), describe(&s.stored))
+	b.Help = `only what is "stored" counts towards a majority`
 	for _, other := range m.servers {
 		if other != nil && other.stored.Has != 0 {
 			m.because(b, other.storedBy, "stored "+describe(&other.stored))

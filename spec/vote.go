@@ -213,7 +213,11 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 	if r == nil || r.Has&logPlace != logPlace {
 		return Unknown
 	}
-	return m.logsUpToDate(s, r).unless(s.snapshot.loading) // it may vote by its old log
+	truth := m.logsUpToDate(s, r)
+	if truth == Unknown && m.stateIsNotAhead(r) {
+		return Holds
+	}
+	return truth.unless(s.snapshot.loading) // it may vote by its old log
 }
 
 // logsUpToDate compares the candidate's log with each that s may have.

@@ -83,6 +83,9 @@ func ruleNamed(name string) (*spec.Rule, error) {
 	if slices.Contains(ruletopic.Hazards, name) {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and tracecheck help report explains it", name)}
 	}
+		if name == "stall" || name == "hazard" {
+		return nil, exit{2, fmt.Errorf("a %s breaks no rule; tracecheck help report explains it", name)}
+	}
 	if len(finders) > 0 {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a fault that the tests plant; it is found by %s", name, strings.Join(finders, ", "))}
 	}

@@ -38,6 +38,7 @@ const (
 	InstantVoters             // a change of voters without an entry takes effect everywhere at once
 	OneGroup                  // a program that embeds a Raft library runs only one group
 	LaterCommit               // a server may learn a commit of a later term than its own
+	LeaderResumes             // a leader that restarts with all its entries has only paused
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -84,6 +85,7 @@ var kinds = [...]risks{
 	InstantVoters: {name: "instant-voters"},
 	OneGroup:      {name: "one-group", invents: true},
 	LaterCommit:   {name: "later-commit"},
+	LeaderResumes: {name: "leader-resumes"},
 }
 
 func (k Kind) String() string { return kinds[k].name }

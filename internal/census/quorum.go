@@ -49,7 +49,8 @@ func MayBeOld(c *Census) {
 }
 
 // MetadataFirst is the step before a plan whose metadata logs break a rule of the quorum.
-const MetadataFirst = "start nothing until you have dealt with the findings above: a start may drop metadata, and the partitions of lost topics"
+const MetadataFirst = "start nothing until you have dealt with the findings above: a start may drop metadata, and the partitions of lost topics. " +
+"The further steps hold only after that"
 
 // WithoutQuorum returns c without an order, for answers that no leader confirms. c may be nil.
 func WithoutQuorum(c *Census) *Census {
@@ -66,7 +67,19 @@ func OrderMatters() string { return orderMatters(nil) }
 
 func orderMatters(risks []*risk) string {
 	return "start or restart no broker yet, nor a controller that is also a broker: the order of starts matters if a topic allows unclean elections. " +
-		whoIsStale(risks) + ". Follow " + planOfDisks
+		whoIsComplete(risks) + whoIsStale(risks) + ". Follow " + planOfDisks
+}
+
+// whoIsComplete returns a sentence that names the replicas with all records, or "".
+func whoIsComplete(risks []*risk) string {
+	complete := byBroker{}
+	for _, r := range risks {
+		complete.add(r.Some, r.complete...)
+	}
+	if len(complete) == 0 {
+		return ""
+	}
+	return "By this metadata, " + complete.tell("broker %d has all records of %s") + ". "
 }
 
 // AroundQuorum adds what keeps the partitions safe to some steps that start controllers. All are whole sentences.
@@ -78,7 +91,7 @@ func AroundQuorum(steps []string) []string {
 }
 
 const (
-	anyOrder = "unless a controller has a later metadata log, all replicas are in sync, so stopped brokers may start in any order. " +
+	anyOrder = "unless a controller whose disk was not read has a later metadata log, all replicas are in sync, so stopped brokers may start in any order. " +
 		"Run no broker with an empty disk until all partitions have a leader, and check again if one gets none. After a power failure, copy their data first"
 	onlyByTheLatestLog = "if the quorum has a leader and a broker runs, check a controller's address and follow its plan instead, because disks do not show who runs. " +
 		"Otherwise make sure that no controller has a later metadata log: these steps are safe only by the latest one"

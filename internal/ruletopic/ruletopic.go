@@ -45,4 +45,5 @@ func (s Set) HasAny(topics Set) bool { return s&topics != 0 }
 // Hazards are the names that --skip takes beside those of the rules. Package replay knows what each means.
 var Hazards = []string{
 	"forgotten-term", "outdated-configuration", "commit-past-request", "candidate-again", "missed-voters", "commit-before-flush",
+	"two-pending-changes",
 }

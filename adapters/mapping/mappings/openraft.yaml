@@ -23,7 +23,7 @@ lines:
         why: a term that fell
         note: trouble
         text: 'went back from term ${last} to term ${old}'
-        next: find out whether it crashed just then, or came back with an old copy of its data
+        next: openraft logs a term before it stores it, so this proves no fault. Find out whether it crashed just then, or came back with an old copy of its data
         set: {last: $term}
       - action: Observe
         before: {currentTerm: $old}

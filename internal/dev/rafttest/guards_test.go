@@ -76,7 +76,7 @@ func TestAssumptionsAreNamed(t *testing.T) {
 	} {
 		text, document := written(t, reportOf(t, name+".control", checker.Options{}))
 		require.ElementsMatch(t, kinds, document.Get("assumptions.#.kind").Value(), name)
-		require.Equal(t, kinds != nil, strings.Contains(text, "  assumed "), text)
+		require.Equal(t, kinds != nil, strings.Contains(text, " it is assumed that "), text)
 	}
 }
 

@@ -70,6 +70,7 @@ func (r *stateReader) list(text string, beginsLog bool) []spec.Entry {
 		}
 		hasTermZero := p.term.Exists() && p.term.Int() <= 0 && p.term.Type != gjson.JSON
 		if isDummy := p.isEmpty || hasTermZero && p.index.Int() <= 0; isDummy && beginsLog {
+			r.countsAfterDummy()
 			return
 		}
 		beginsLog = false

@@ -26,6 +26,7 @@ type group struct {
 	hasConfigs      bool // likewise
 	hidesVoters     bool // they change, and no state shows to which
 	hasIndexes      bool // a list of entries has had them
+	hasDummy        bool // the logs begin with an entry 0 that no leader has written
 	hasTails        bool // one has begun after the first entry
 	isAdrift        bool // the lists have no indexes, and no longer begin where their lines say
 	isAhead         bool // the reader of events has not been told of all states

@@ -17,8 +17,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// testdata/libraries has the states of etcd-io/raft, RedisLabs/raft and MicroRaft under seeded faults. The name of a run with a
-// planted bug ends with the line at which that first acts; those lines are model-labelled.
+// testdata/libraries has the states of etcd-io/raft, RedisLabs/raft, MicroRaft, dragonboat and openraft under seeded faults.
+// The name of a run with a planted bug ends with the line at which that first acts; those lines are model-labelled.
 
 type state = map[string]any
 
@@ -65,6 +65,9 @@ func TestLibraries(t *testing.T) {
 			t.Run(name+"/"+w.name, func(t *testing.T) {
 				r := checkText(t, rewrite(t, file, w.change), "")
 				first := firstViolation(r)
+				hasTails := strings.HasPrefix(name, "dragonboat") || strings.HasPrefix(name, "openraft")
+				w.isAsGood = w.isAsGood && (!hasTails || w.name != "no indexes") // a tail has no place without them
+
 				switch {
 				case cause == 0 && w.isAsGood:
 					assert.Equal(t, replay.Conforms, r.Summary.Verdict, describe(r))
@@ -76,6 +79,60 @@ func TestLibraries(t *testing.T) {
 			})
 		}
 	}
+}
+
+func summaryOf(t *testing.T, file string, change func(state)) string {
+	var out strings.Builder
+	require.NoError(t, report.Summary(&out, checkText(t, rewrite(t, file, change), ""), report.TextOptions{}))
+	return out.String()
+}
+
+func TestAPassIsShort(t *testing.T) {
+	files, _ := filepath.Glob("testdata/libraries/*.ndjson.gz")
+	for _, file := range files {
+		if strings.Contains(file, "-at-") {
+			continue
+		}
+		text := summaryOf(t, file, func(state) {})
+		lines := strings.Split(strings.TrimSpace(text), "\n")
+		assert.LessOrEqual(t, len(lines), 10, text)
+		assert.LessOrEqual(t, strings.Count(lines[0], ";"), 1, text)
+		for _, line := range lines[1:] {
+			assert.Regexp(t, `^  (checked {6}|not checked  |next {9}| {13})\S.{0,84}$`, line)
+		}
+	}
+}
+
+func TestAPassTellsWhatNoRuleForbids(t *testing.T) {
+	for name, want := range map[string]string{
+		"dragonboat-two-changes":            "two changes of the voters at once, at line 79",
+		"openraft-fails-to-restart":         "server 3, which has no state after its last restart",
+		"libraries/openraft-leader-resumes": "may resume its term",
+	} {
+		assert.Contains(t, summaryOf(t, "testdata/"+name+".ndjson.gz", func(state) {}), want)
+	}
+}
+
+func TestALeaderThatLostAnEntryMayNotResume(t *testing.T) {
+	const run = `{"tracecheck":1,"voters":["a","b"],"wholeRun":true}
+{"server":"a","term":1,"role":"candidate","votedFor":"a","log":[]}
+{"server":"b","term":1,"role":"follower","votedFor":"a","log":[]}
+{"server":"a","term":1,"role":"leader","votedFor":"a","log":[{"term":1},{"term":1}]}
+{"restart":"a"}
+{"server":"a","term":1,"role":"follower","votedFor":"a","log":[{"term":1}]}
+{"server":"a","term":1,"role":"leader","votedFor":"a","log":[{"term":1}]}
+`
+	r := checkText(t, run, "")
+	assert.EqualValues(t, 7, firstViolation(r), describe(r))
+}
+
+func TestAnOnlyVoterMayNotApplyBeforeItStores(t *testing.T) {
+	r := checkText(t, rewrite(t, "testdata/libraries/dragonboat-only-voter.ndjson.gz", func(s state) {
+		if delete(s, "stateHash"); s["commitIndex"] == 21.0 {
+			s["lastApplied"] = 21
+		}
+	}), "")
+	assert.EqualValues(t, 198, firstViolation(r), describe(r))
 }
 
 func firstViolation(r *report.Report) (line uint64) {

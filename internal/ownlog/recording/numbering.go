@@ -32,7 +32,7 @@ func (r *stateReader) count(shift conventions.Convention, position uint64) uint6
 }
 
 func (r *stateReader) learnNumbering() {
-	if r.negative == 0 {
+	if r.negative == 0 || r.g.hasDummy {
 		return
 	}
 	if r.negative.has(keyCommit) {
@@ -54,5 +54,16 @@ func (r *stateReader) countsFromZero(shift conventions.Convention, by key) {
 	r.g.Adopt(r.g.Conventions.Supposing(shift, true))
 	if !r.g.Conventions.Holds(shift) && !r.g.Conventions.States(shift) {
 		r.mistakes.WrongValue("", r.paths[by], "counted from 0 here, and from 1 in earlier states", "one way of counting, from the first state on")
+	}
+}
+
+// countsAfterDummy takes the sign that no leader has written entry 0. Positions are then the paper's, and -1 means the same as 0.
+func (r *stateReader) countsAfterDummy() {
+	if r.g.hasLeader || r.g.hasDummy {
+		return
+	}
+	r.g.hasDummy = true
+	for _, shift := range []conventions.Convention{conventions.CommitsFromZero, conventions.EndsFromZero, conventions.IndexesFromZero} {
+		r.g.learn(shift, false)
 	}
 }

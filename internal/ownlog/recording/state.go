@@ -186,6 +186,19 @@ func (r *stateReader) readDisk() {
 		r.s.disk = new(disk)
 	}
 	r.a.Stored = r.s.disk
+	r.awaitOwnDisk()
+}
+
+// awaitOwnDisk reads the commit index of a group's only voter. Such a leader may raise it as it appends, and let nothing rely on it
+// before the write has ended. So it counts only as far as the entries are stored or applied.
+func (r *stateReader) awaitOwnDisk() {
+	c := &r.a.After
+	if c.Role != spec.Leader || !r.has(keyStoredIndex) || c.CommitIndex > c.LastIndex {
+		return
+	}
+	if voters := r.g.ConfigOf(cmp.Or(c.Config, r.g.Voters)); voters != nil && voters.Quorum(spec.SetOf(r.a.Server)) {
+		c.CommitIndex = min(c.CommitIndex, max(r.a.Stored.LastIndex, c.AppliedIndex, r.s.CommitIndex))
+	}
 }
 
 func (r *stateReader) readStateHash() {

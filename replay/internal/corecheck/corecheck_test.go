@@ -77,6 +77,8 @@ func TestLibraries(t *testing.T) {
 			want = "^refuses line " + line + ": .* the guard "
 		} else if strings.Contains(path, "-even-") {
 			want = "^stops .*commitQuorum"
+		} else if strings.Contains(path, "-leader-resumes") { // the machine names it as an assumption
+			want = "^refuses line 46: .*V06"
 		}
 		require.Regexp(t, want, answer(f, run), path)
 	}

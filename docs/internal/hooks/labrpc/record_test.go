@@ -140,7 +140,7 @@ func TestALockIsReportedUntilItIsReleased(t *testing.T) {
 	mu.takenAt = mu.takenAt.Add(-lockPatience)
 	recording.Unlock()
 	mu.reportIfBlocked()
-	assert.Contains(t, summary(t), "its test did not end; it ends in a stall: server 1 holds its lock")
+	assert.Contains(t, summary(t), "its test hangs in a stall: server 1 holds its lock")
 	assert.Contains(t, summary(t), fmt.Sprintf("took at record_test.go:%d", line+1))
 
 	mu.Unlock()
