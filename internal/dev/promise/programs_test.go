@@ -48,7 +48,8 @@ func TestServiceOfGroup(t *testing.T) {
 		{census.Census{Fenced: []int32{3}}, "fenced", false, ""},
 	} {
 		c.census.Brokers, c.census.Partitions, c.census.Steps = 3, 2, []string{"start broker 3"}
-		group := health.Assess(health.Group{Census: &c.census}).Groups[0]
+		led := health.Group{Census: &c.census, Members: []health.Member{{Name: "1", Condition: health.OK}}, Claims: []health.Claim{{Leader: "1", Term: 1}}}
+		group := health.Assess(led).Groups[0]
 		assert.Contains(t, group.Service[0], c.service)
 		assert.Equal(t, c.isImpaired, group.Impaired, c.service)
 		assert.Equal(t, c.remedy, group.Remedy, c.service)
