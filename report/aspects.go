@@ -45,7 +45,7 @@ func (r *Report) uncheckedInShort() (unchecked []string) {
 		case a.Checked:
 		case a.Topic == "times":
 			gaps = briefGaps(a.Text)
-				case a.Needs != "":
+		case a.Needs != "":
 			unchecked = append(unchecked, a.Text+" (that needs "+a.Needs+")")
 		case a.Topic == replay.TopicData && r.isOfTest(): // their logs may have been compared
 			unchecked = append(unchecked, strings.Replace(a.Text, "the servers hold", "the state machines hold", 1))

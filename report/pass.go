@@ -86,7 +86,7 @@ func (r *Report) allowedByModule() string {
 
 // stepAfterPass returns the one step that would let the next check say more, or "".
 func (r *Report) stepAfterPass(isAdvised bool) string {
-		if len(r.Summary.Stalls)+len(r.Summary.Hazards) > 0 { // each has its own, which is more urgent
+	if len(r.Summary.Stalls)+len(r.Summary.Hazards) > 0 { // each has its own, which is more urgent
 		return ""
 	}
 	if step := firstAddition(r.Summary.Unseen); step != "" || isAdvised {

@@ -73,7 +73,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.unreadData(r)
 	w.history(r)
 	if hasTable {
-		w.passTable(r, o, isAdvised || r.Health.Headline() != "" )
+		w.passTable(r, o, isAdvised || r.Health.Headline() != "")
 		return w.err
 	}
 

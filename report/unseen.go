@@ -40,7 +40,7 @@ func firstAddition(u *replay.Unseen) string {
 		return ""
 	}
 	step, _, _ := strings.Cut(u.Next(), ". ")
-		return strings.Replace(step, " of them", " of those bugs", 1)
+	return strings.Replace(step, " of them", " of those bugs", 1)
 
 }
 

@@ -83,7 +83,7 @@ func ruleNamed(name string) (*spec.Rule, error) {
 	if slices.Contains(ruletopic.Hazards, name) {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and tracecheck help report explains it", name)}
 	}
-		if name == "stall" || name == "hazard" {
+	if name == "stall" || name == "hazard" {
 		return nil, exit{2, fmt.Errorf("a %s breaks no rule; tracecheck help report explains it", name)}
 	}
 	if len(finders) > 0 {

@@ -50,7 +50,7 @@ func MayBeOld(c *Census) {
 
 // MetadataFirst is the step before a plan whose metadata logs break a rule of the quorum.
 const MetadataFirst = "start nothing until you have dealt with the findings above: a start may drop metadata, and the partitions of lost topics. " +
-"The further steps hold only after that"
+	"The further steps hold only after that"
 
 // WithoutQuorum returns c without an order, for answers that no leader confirms. c may be nil.
 func WithoutQuorum(c *Census) *Census {

@@ -48,7 +48,7 @@ func TestServiceOfGroup(t *testing.T) {
 		{census.Census{Fenced: []int32{3}}, "fenced", false, ""},
 	} {
 		c.census.Brokers, c.census.Partitions, c.census.Steps = 3, 2, []string{"start broker 3"}
-		led := health.Group{Census: &c.census, Members: []health.Member{{Name: "1", Condition: health.OK}}, Claims: []health.Claim{{Leader: "1", Term: 1}}}
+		led := health.Group{Census: &c.census, Members: []health.Member{{Name: "1", Condition: health.Stores}}, Claims: []health.Claim{{Leader: "1", Term: 1, By: "1"}}}
 		group := health.Assess(led).Groups[0]
 		assert.Contains(t, group.Service[0], c.service)
 		assert.Equal(t, c.isImpaired, group.Impaired, c.service)
