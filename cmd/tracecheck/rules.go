@@ -99,7 +99,7 @@ func newExplain() *cobra.Command {
 		Example: `  tracecheck explain V01
   tracecheck explain election-safety
   tracecheck explain figure-8    # a situation that a test should cause
-  tracecheck explain false-ack   # a classic bug that a pass could not have shown`,
+  tracecheck explain false-ack   # a classic bug that a recording may miss`,
 		Args: oneArgument("the id or the name of a rule"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if text := cmp.Or(explainBug(args[0]), explainSituation(args[0])); text != "" {
