@@ -60,7 +60,7 @@ var knownFaults = []knownFault{
 	},
 	{
 		hazard: "two-pending-changes", issue: "two changes of the voters at once",
-		remedy: "refuse a change of the voters while an earlier one is not applied. With configOnApply, M01 allows the proposal, and M09 is broken once a quorum is counted across both",
+		remedy: "refuse a change of the voters while an earlier one is pending. Where changes count once they are applied, rule M01 allows the proposal; committing both at once would break M09",
 	},
 	// KRaft's machine names these three as causes itself, since other faults break the same rules.
 	{

@@ -59,7 +59,7 @@ func (w *writer) passTable(r *Report, o TextOptions, isAdvised bool) {
 	}
 	unchecked = append(unchecked,
 		after("it is assumed ", strings.Join(r.unproved(false), ", and ")),
-		after("it is guessed ", strings.Join(r.briefGuesses(), "; ")))
+		after("it is guessed ", r.withoutFolder(strings.Join(r.briefGuesses(), "; "))))
 	if !o.Many { // the last lines say it of all traces
 		unchecked = append(unchecked, untestedInPasses([]*Report{r}))
 	}
@@ -74,6 +74,11 @@ func after(opening, text string) string {
 		return ""
 	}
 	return opening + text
+}
+
+// withoutFolder shortens the paths in a text, since the first line has their folder.
+func (r *Report) withoutFolder(text string) string {
+	return strings.NewReplacer(" "+r.Folder, " ", "("+r.Folder, "(").Replace(text)
 }
 
 // allowedByModule says what the built-in specification has checked, unless the headline does.

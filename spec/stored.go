@@ -115,7 +115,7 @@ func (m *Machine) becauseStored(b *Breach, s *server) {
 		}
 		return "log " + disk.Last()
 	}
-	b.Message += sprintf("; %s itself has stored %s", m.Name(s.id), describe(&s.stored))
+	b.Message += sprintf("; on its own disk, %s has %s", m.Name(s.id), describe(&s.stored))
 	b.Help = `only what is "stored" counts towards a majority`
 	for _, other := range m.servers {
 		if other != nil && other.stored.Has != 0 {

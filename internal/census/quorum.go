@@ -70,7 +70,7 @@ func orderMatters(risks []*risk) string {
 		whoIsComplete(risks) + whoIsStale(risks) + ". Follow " + planOfDisks
 }
 
-// whoIsComplete returns a sentence that names the replicas with all records, or "".
+// whoIsComplete returns a sentence that names the replicas that are not stale, or "".
 func whoIsComplete(risks []*risk) string {
 	complete := byBroker{}
 	for _, r := range risks {
@@ -79,7 +79,7 @@ func whoIsComplete(risks []*risk) string {
 	if len(complete) == 0 {
 		return ""
 	}
-	return "By this metadata, " + complete.tell("broker %d has all records of %s") + ". "
+	return "By this metadata, " + complete.tell("broker %d has the latest log of %s") + ". "
 }
 
 // AroundQuorum adds what keeps the partitions safe to some steps that start controllers. All are whole sentences.

@@ -49,6 +49,9 @@ func (c *liveCheck) publish(name string, e events.Event) {
 // publishInputs says once what each trace consists of, and why a log is in none.
 func (c *liveCheck) publishInputs() {
 	for _, t := range c.traces {
+		if t.Report.Adapter == "native" && t.Report.Lines.Read == 1 && t.Report.Lines.Checked == 0 { // states or calls may follow a header
+			t.began = c.now
+		}
 		if t.announced != t.Report.Trace && c.now-t.began >= settling && !t.Covered() {
 			t.announced = t.Report.Trace
 			c.announceTrace(t)

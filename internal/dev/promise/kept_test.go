@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -25,10 +26,16 @@ func TestKeptFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, lists)
 	today := newSurvey(t, "../../..")
+	corrected := map[string]string{}
+	for _, change := range today.corrections("testdata/kept-corrections.txt") {
+		old, right, _ := strings.Cut(change, " -> ")
+		corrected[old] = right
+	}
 	for _, list := range lists {
 		dir := unpack(t, filepath.Join(filepath.Dir(list), "kept.zip"))
 		for line := range strings.Lines(string(today.read(list))) {
 			command, want, _ := strings.Cut(strings.TrimSpace(line), ": ")
+			want = cmp.Or(corrected[strings.TrimSpace(line)], want)
 			if strings.HasPrefix(command, "hunt --replay") && !*replays {
 				continue
 			}
