@@ -30,6 +30,8 @@ const (
 	keptRecordLen = 80      // what each record takes besides its text
 
 	whyUnknown = "no adapter recognises the first records of its key"
+
+	namelessWriter = "self" // the server of a key whose records name none
 )
 
 func (o *opening) texts() (texts [][]byte) {
@@ -71,7 +73,7 @@ func (k *Keyed) dropKept() {
 func (k *Keyed) checkKept(a *decode.Choice, head [][]byte) error {
 	r, kept := k.records, k.records.opening
 	r.opening, r.lines = nil, k.judge.Records(kept.texts())
-	r.Decoder = decode.New(a, k.trace.Groups, "", decode.Nameless, head)
+	r.Decoder = decode.New(a, k.trace.Groups, "", namelessWriter, head)
 	k.use(a, Options{})
 	k.fitStory()
 	k.Begin()

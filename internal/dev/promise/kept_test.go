@@ -27,7 +27,7 @@ func TestKeptFiles(t *testing.T) {
 	require.NotEmpty(t, lists)
 	today := newSurvey(t, "../../..")
 	corrected := map[string]string{}
-	for _, change := range today.corrections("testdata/kept-corrections.txt") {
+	for _, change := range today.corrections("kept-corrections.txt") {
 		old, right, _ := strings.Cut(change, " -> ")
 		corrected[old] = right
 	}
