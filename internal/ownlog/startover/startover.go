@@ -48,7 +48,7 @@ func (e *Elections) elect(self spec.ID, term uint64, campaigns bool) {
 	}
 	isFirst := term <= e.first && e.first <= latestFirstTerm
 	// A server that has missed the first election may hold it late. If it wins too, that is a split brain.
-	goesBack := e.hasMovedOn || campaigns && e.active.Has(self) || e.emptied.Len() > 0
+	goesBack := e.hasMovedOn || campaigns && e.active.Has(self) || e.emptied.Has(self)
 	switch {
 	case e.again == 0 && e.won != 0 && isFirst && goesBack:
 		e.again, e.back = term, spec.SetOf(self)
