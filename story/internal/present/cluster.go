@@ -60,6 +60,7 @@ type lead struct {
 func Read(w *record.Watch, s Setting) *Cluster {
 	c := &Cluster{Setting: s, watch: w, named: make(map[string]*server), addresses: w.LatestAddresses()}
 	c.readWriters()
+	c.end.Time = max(c.end.Time, record.LatestTime(w))
 	for _, s := range slices.Clone(c.servers) {
 		c.readLinks(s)
 	}

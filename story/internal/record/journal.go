@@ -23,6 +23,7 @@ type journal struct {
 	runs    map[run]*Observation // the observations that a repeated line extends
 	trouble int64                // when a peer was last lost or a leader elected
 	changes uint64               // counts the lines that added something
+	latest  int64                // see [LatestTime]
 
 	spare *Observation `state:"-"` // one that only extended a run, as most do; it saves an allocation
 }
