@@ -26,7 +26,7 @@ func (s *Source) IsArchive() bool {
 // OpenArchive lists an archive, which may be compressed. After an error, the archive has the files that can be read,
 // and must be closed too.
 func OpenArchive(path string) (*Archive, error) {
-	members, err := archive.Open(path, archiveLimits)
+	members, err := archive.Open(path, archiveLimits())
 	a := &Archive{members: members}
 	for _, m := range members.Members {
 		a.Files = append(a.Files, File{Path: filepath.Join(path, filepath.FromSlash(m.Name)), member: m})

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"cmp"
+	"sync/atomic"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/archive"
 	"github.com/tracecheck/tracecheck/ingest/internal/charset"
@@ -16,10 +17,15 @@ type Limits struct {
 // DefaultLimits are far above any support bundle, and stop a bomb before it fills the disk.
 var DefaultLimits = Limits{Unpacked: charset.DefaultLimit, Files: 200_000}
 
-var archiveLimits = archive.Limits{Bytes: DefaultLimits.Unpacked, Files: DefaultLimits.Files, Depth: 4}
+var maxFiles atomic.Int64 // 0 stands for the default
 
-// SetLimits changes the limits of the whole process. Zero stands for the default. Call it before anything is read.
+func archiveLimits() archive.Limits {
+	return archive.Limits{Bytes: charset.Limit(), Files: cmp.Or(int(maxFiles.Load()), DefaultLimits.Files), Depth: 4}
+}
+
+// SetLimits changes the limits of the whole process. Zero stands for the default. It is safe beside other checks, but an archive
+// that is already open keeps its limits.
 func SetLimits(l Limits) {
-	archiveLimits.Bytes, archiveLimits.Files = cmp.Or(l.Unpacked, DefaultLimits.Unpacked), cmp.Or(l.Files, DefaultLimits.Files)
-	charset.Limit = archiveLimits.Bytes
+	charset.SetLimit(cmp.Or(l.Unpacked, DefaultLimits.Unpacked))
+	maxFiles.Store(int64(l.Files))
 }

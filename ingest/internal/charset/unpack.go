@@ -3,9 +3,11 @@ package charset
 
 import (
 	"bufio"
+	"cmp"
 	"compress/bzip2"
 	"fmt"
 	"io"
+	"sync/atomic"
 
 	"github.com/dustin/go-humanize"
 	"github.com/klauspost/compress/gzip"
@@ -19,8 +21,13 @@ const maxPacked = 4
 // DefaultLimit is the default of [Limit].
 const DefaultLimit = 32 << 30
 
-// Limit is how many bytes a compressed file may unpack to.
-var Limit int64 = DefaultLimit
+var limit atomic.Int64 // 0 stands for the default
+
+// Limit returns how many bytes a compressed file may unpack to.
+func Limit() int64 { return cmp.Or(limit.Load(), DefaultLimit) }
+
+// SetLimit changes [Limit] for the whole process.
+func SetLimit(size int64) { limit.Store(size) }
 
 // TooLarge returns the error for input that unpacks to more than some bytes.
 func TooLarge(limit int64) error {
@@ -35,8 +42,8 @@ type limited struct {
 
 func (l *limited) Read(p []byte) (int, error) {
 	n, err := l.r.Read(p)
-	if l.read += int64(n); l.read > Limit {
-		return n, TooLarge(Limit)
+	if l.read += int64(n); l.read > Limit() {
+		return n, TooLarge(Limit())
 	}
 	return n, err
 }
@@ -66,8 +73,8 @@ func decompressor(in *bufio.Reader) (io.Reader, error) {
 	case magic == "\x28\xb5\x2f\xfd":
 		var header zstd.Header
 		first, _ := in.Peek(zstd.HeaderMaxSize) // the reader reports a header that is cut
-		if header.Decode(first) == nil && header.HasFCS && header.FrameContentSize > uint64(Limit) {
-			return nil, TooLarge(Limit)
+		if header.Decode(first) == nil && header.HasFCS && header.FrameContentSize > uint64(Limit()) {
+			return nil, TooLarge(Limit())
 		}
 		return zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
 	case magic[:3] == "BZh":
