@@ -28,8 +28,10 @@ type Records struct {
 }
 
 const (
-	maxResent = 2048 // a batch of at least so many lines is recognised if it comes again
-	maxBegun  = 1024 // a runtime cuts the longest line into so many records
+	// MaxResent is how many lines a batch may have, and still be recognised if it comes again.
+	MaxResent = 2048
+
+	maxBegun = 1024 // a runtime cuts the longest line into so many records
 
 	// WhyResent is why a line of such a batch is ignored.
 	WhyResent = "sent twice"
@@ -98,8 +100,8 @@ func (r *Records) isResent(origin string, line *ingest.Record) bool {
 	if r.next > 0 {
 		return true
 	}
-	if len(r.recent) == 2*maxResent {
-		r.recent = slices.Delete(r.recent, 0, maxResent)
+	if len(r.recent) == 2*MaxResent {
+		r.recent = slices.Delete(r.recent, 0, MaxResent)
 	}
 	r.recent = append(r.recent, hash)
 	r.newest, r.last = max(r.newest, stamp.Time), stamp.Time

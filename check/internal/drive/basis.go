@@ -25,7 +25,7 @@ import (
 // basis returns what is assumed about the lines so far.
 func (d *Driver) basis() assume.Basis {
 	t := d.trace
-	list := slices.Concat(t.sorted().Assumed, t.assumedOfLines())
+	list := slices.Concat(t.sorted().Assumed, t.assumedOfLines(), d.sentOnce())
 	if logs, ok := t.Input.(interface{ Assumed() assume.List }); ok {
 		list = append(list, logs.Assumed()...)
 	}
@@ -55,7 +55,8 @@ func (d *Driver) hasFinding(rule *spec.Rule) bool {
 func (d *Driver) restsOn(b *spec.Breach) string {
 	var texts []string
 	for _, guess := range d.basis().Under(verdict.Lines(b)...).MayViolate() {
-		if !guess.IsAboutAll() {
+		mayEndSoon := guess.Text == noneSentTwice && d.repeats.first == 0
+		if !guess.IsAboutAll() && !mayEndSoon {
 			texts = append(texts, guess.Text)
 		}
 	}

@@ -52,6 +52,7 @@ type Driver struct {
 	names  []string        // of the groups that are checked
 
 	truncations []truncation // those that wait for the end
+	repeats     repeats
 
 	reasons      map[reason]*report.Reason
 	parts        []verdict.Part // once it has finished: that of the lines, and that of Kafka's data if there are any
@@ -241,6 +242,7 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out *adapters.Outcome)
 	if out.Verdict == adapters.Checked && d.isPastLimit(a) {
 		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: "too many servers"}
 	}
+	d.repeats.see(rec, a.Server)
 	l := &d.Report.Lines
 	lines := 1 + rec.Skipped // those that were skipped are ignored or unrecognised, like this one
 	l.Read += lines
@@ -327,6 +329,7 @@ func (d *Driver) step(rec *ingest.Record, a *spec.Action) error {
 		d.numbers.add(a.Ref, d.story.Event())
 	}
 	for _, f := range found {
+		d.doubtRepeat(rec, f)
 		if err := d.list(rec, f); err != nil {
 			return err
 		}

@@ -24,6 +24,7 @@ func (d *Driver) Finish() error {
 	if l.Read != l.Checked+l.Ignored+l.Unrecognised+l.Damaged {
 		panic(fmt.Sprintf("lines do not add up: %+v", *l))
 	}
+	d.repeats.suspects = nil // a batch comes whole
 	d.Checker.Logs = d.countLogs()
 	r.Summary = d.Checker.Finish()
 	d.nameAdapter()

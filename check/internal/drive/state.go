@@ -48,6 +48,8 @@ type State struct {
 	// Story is what the story has recorded, on which a verdict may rest. It is nil in the states of releases before 6df456f9,
 	// and of runs that write a page. Carried then has its accidents.
 	Story *story.Watch
+
+	repeats repeats
 }
 
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns
@@ -65,7 +67,7 @@ func (d *Driver) stateWith(l *decode.Decoder) *State {
 	checker := *d.Checker
 	checker.Watch, checker.RestsOn = nil, nil // a function cannot be saved
 	s := &State{
-		Adapter: d.trace.adapter.Adapter, Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
+		Adapter: d.trace.adapter.Adapter, Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons, repeats: d.repeats,
 	}
 	s.Decoder, s.Last, s.Dated = l.Save()
 	if m := d.live; m != nil {
@@ -119,6 +121,7 @@ func (s *State) lines() decode.Decoder {
 func (d *Driver) restore(s *State, o Options) {
 	s.Checker.Watch, s.Checker.RestsOn = d.Checker.Watch, d.Checker.RestsOn
 	d.Checker, d.Report, d.Bytes, d.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
+	d.repeats = s.repeats
 	if o.Version != "" {
 		d.Report.Version, d.Report.Strict, d.Report.FailOn = o.Version, o.Strict, o.FailOn
 	}

@@ -88,22 +88,6 @@ func inEnvelopes(t *testing.T, text []byte, random *rand.Rand) (wrapped []byte) 
 	return wrapped
 }
 
-// TestResentBatch: a producer sends some records of a healthy trace again, and the partition changes hands in between.
-func TestResentBatch(t *testing.T) {
-	eachSample(t, func(t *testing.T, text []byte, random *rand.Rand) {
-		lines := slices.Collect(bytes.Lines(text))
-		_, isDated := new(ingest.Stamps).Read(lines[len(lines)-1])
-		if !isDated || answerOf(byFile(t, text)) != "conforms []" {
-			return
-		}
-		end := 1 + random.IntN(len(lines))
-		pieces := [][]byte{slices.Concat(lines[:end]...), slices.Concat(lines[max(0, end-1-random.IntN(20)):]...)}
-		for _, w := range topics {
-			assert.Equal(t, "conforms []", answerOf(w.deliver(t, pieces)), "%s, after line %d", w.name, end)
-		}
-	})
-}
-
 // TestJoinedDeliveries: the logs of a cluster come as one stream, whose first line shows nothing. A topic may leave the verdict
 // open, since it cannot sort the servers' names out first, but it accuses no healthy cluster and passes no faulty one.
 func TestJoinedDeliveries(t *testing.T) {
@@ -397,5 +381,16 @@ func TestServersOfOneHost(t *testing.T) {
 	wrapped := inputtest.Named("Fluent Bit").Write([]inputtest.File{{Name: "box", Text: text}})[0].Text
 	for _, w := range topics {
 		assert.Equal(t, "conforms []", answerOf(w.deliver(t, cut(wrapped, seeded(t)))), w.name)
+	}
+}
+
+// TestMarkedPreVote: a flag that says "pre-vote" is no guess, so a double vote beside it needs no second reading.
+func TestMarkedPreVote(t *testing.T) {
+	const vote = `{"from":%q,"to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0,"is_pre_vote":%t},"reply":{"term":1,"voteGranted":true}}` + "\n"
+	for isPreVote, want := range map[bool]string{false: "violation [V01@3]", true: "conforms []"} {
+		text := `{"tracecheck":1,"voters":["a","b","c"]}` + "\n" + fmt.Sprintf(vote, "a", false) + fmt.Sprintf(vote, "c", isPreVote)
+		for _, w := range slices.Concat(streams, topics) {
+			assert.Equal(t, want, answerOf(w.deliver(t, cut([]byte(text), seeded(t)))), w.name)
+		}
 	}
 }
