@@ -70,12 +70,12 @@ func (r *repeats) add(s suspect) {
 	}
 }
 
-// suspectLast takes the last line, which has broken a rule.
-func (r *repeats) suspectLast(ref spec.Ref) {
+// suspectLast takes the last line, which has broken a rule. Its original is at least so many lines back.
+func (r *repeats) suspectLast(ref spec.Ref, nearest int) {
 	last := len(r.lines) - 1
-	for distance := 1; distance <= min(last, decode.MaxResent) && r.first == 0; distance++ {
+	for distance := nearest; distance <= min(last, decode.MaxResent) && r.first == 0; distance++ {
 		isKnown := func(s suspect) bool { return s.distance == distance }
-		if r.lines[last-distance].text == r.lines[last].text && !slices.ContainsFunc(r.suspects, isKnown) {
+		if r.lines[last-distance] == r.lines[last] && !slices.ContainsFunc(r.suspects, isKnown) {
 			r.add(suspect{ref, distance, r.missing(distance)})
 		}
 	}
@@ -94,12 +94,23 @@ func (r *repeats) missing(distance int) int {
 	return reached - original
 }
 
-// doubtRepeat takes a finding about the last line. A file is what its program wrote, unless even the times in it repeat.
+// doubtRepeat takes a finding about the last line.
 func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
-	isTopic := d.trace.resends != nil
-	if isCompared(rec) && !f.Rule.Quality() && (isTopic || d.clock.read() != 0) {
-		d.repeats.suspectLast(rec.Ref)
+	if f.Rule.Quality() || !isCompared(rec) || !d.mayBeResent() {
+		return
 	}
+	nearest := 1
+	if d.trace.adapter.Against != "" { // a step that is taken twice is the very fault that many specifications look for
+		nearest = 2
+	}
+	d.repeats.suspectLast(rec.Ref, nearest)
+}
+
+// mayBeResent reports whether the last line can be a copy. A file is what its program wrote, unless even the times in it repeat,
+// and the decoder of an ordinary log has dealt with those.
+func (d *Driver) mayBeResent() bool {
+	isTopic := d.trace.resends != nil
+	return isTopic || !decode.TraitsOf(d.trace.adapter).Ordinary && d.clock.read() != 0
 }
 
 const noneSentTwice = "no lines were sent twice"
