@@ -62,7 +62,8 @@ func (w *writer) rowsAsNextStep(r *Report) {
 	kinds := r.mappingQuestionCount() + len(r.unknownEvents())
 	w.field("next", 100, prose.Plural(kinds, "kind")+" of lines "+prose.Choose(kinds, "was", "were")+
 		" not understood (-v lists them). Draft a row for each kind, correct the rows, and check again:")
-	w.printf("          %s\n          tracecheck check -m rows.yaml %s\n", r.draftCommand(), r.asArguments())
+	w.printf("%s%s\n", w.margin(""), r.draftCommand())
+	w.printf("%stracecheck check -m rows.yaml %s\n", w.margin(""), r.asArguments())
 }
 
 func (r *Report) draftCommand() string {

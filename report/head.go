@@ -191,8 +191,9 @@ func asSentence(message string) string {
 func (w *writer) head(r *Report, all []entry, indent string) {
 	places, width := make([]string, len(all)), 0
 	for k, e := range all {
-		// The headline has a place only if it begins a sequence of events.
-		if k > 0 || e.Next != "" || len(all) > 1 && r.Story.Compare(e.At, all[1].At) < 0 {
+		// The headline has a place only if it begins a sequence of events, or the next step is about it.
+		isAdvised := e.Next != "" || len(all) == 1 && r.nextStep() != ""
+		if k > 0 || isAdvised || len(all) > 1 && r.Story.Compare(e.At, all[1].At) < 0 {
 			places[k] = r.when(e.At)
 			width = max(width, len(places[k]))
 		}

@@ -61,7 +61,11 @@ func (r *Report) noFinding() string {
 	if r.showsTrouble() {
 		result = "no rule broken"
 	}
-	return fmt.Sprintf("%s in %s of %s%s", result, prose.Thousands(r.Lines.Checked), prose.Plural(r.Lines.Read, "line"), r.ofProgram())
+	checked := prose.Thousands(r.Lines.Checked)
+	if r.Lines.Checked < r.Lines.Read { // or the others would seem to be wrong
+		checked = "the checked " + checked
+	}
+	return fmt.Sprintf("%s in %s of %s%s", result, checked, prose.Plural(r.Lines.Read, "line"), r.ofProgram())
 }
 
 // outcome returns the first finding, or what was checked.

@@ -67,5 +67,13 @@ func (f *Finding) labelledWhy() []Evidence {
 	if f.ofKRaft {
 		return withNoun("node", why)
 	}
-	return why
+	return withNoun("server", why)
+}
+
+// labelledStep returns the step. It explains the only one that is no action of the specification.
+func (f *Finding) labelledStep() string {
+	if strings.HasPrefix(f.Step, "Observe(") && strings.HasSuffix(f.Step, ")") {
+		return f.labelled(f.Step) + ": the line shows a state, and names no action"
+	}
+	return f.labelled(f.Step)
 }

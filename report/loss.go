@@ -12,6 +12,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
@@ -148,8 +149,8 @@ func dataOutcome(s *replay.Summary) string {
 	return "no loss shows in these lines; state-change.log would show every change of leader"
 }
 
-// data writes the "data" and "clients" rows of the summary.
-func (w *writer) data(r *Report) {
+// data writes the "data" and "clients" rows of the summary. If a plan will be among the notes, their next step waits for that.
+func (w *writer) data(r *Report, showsNotes bool) {
 	a := r.Summary.Account
 	if a == nil {
 		return
@@ -166,7 +167,18 @@ func (w *writer) data(r *Report) {
 	if a.Clients != nil {
 		w.clients(a.Clients)
 	}
-	w.field("next", 100, cmp.Or(loss.Rescue(a.Elections...), afterLoss(a)))
+	if !showsNotes || !slices.ContainsFunc(r.Summary.Notes, isPlan) {
+		w.field("next", 100, r.rescue())
+	}
+}
+
+// rescue returns the next step for records that may be lost, or "".
+func (r *Report) rescue() string {
+	a := r.Summary.Account
+	if a == nil {
+		return ""
+	}
+	return cmp.Or(loss.Rescue(a.Elections...), afterLoss(a))
 }
 
 // elections names the unclean elections, the first few in full.
@@ -212,7 +224,11 @@ func missed(all []loss.Missed) string {
 	if first, last := all[0].Value, all[len(all)-1].Value; len(all) > 1 && first != "" && last != "" {
 		text += fmt.Sprintf(", from value %.40s to %.40s", first, last)
 	}
-	return text + "; -o json lists each"
+	text += "; -o json lists each"
+	if slices.ContainsFunc(all, func(m loss.Missed) bool { return m.Committed == spec.Unknown }) {
+		text += ". An acknowledgement proves a commit only with acks=all; if the producer had that, add --assume acks=all"
+	}
+	return text
 }
 
 // How many unknowns and losses the summary lists.

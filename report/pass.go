@@ -53,8 +53,8 @@ func (w *writer) passTable(r *Report, o TextOptions, isAdvised bool) {
 		case "quorum", "gaps", "order", "likely", "unread", "more", "file", "tracer", "killed", "members":
 			unchecked = append(unchecked, note.Text)
 		default: // what happened, and what to do about it
-			isAdvised = isAdvised || note.Topic == "next"
-			w.fieldOrSteps(note.Topic, 100, note.Text)
+			isAdvised = isAdvised || isPlan(note)
+			w.note(r, note)
 		}
 	}
 	unchecked = append(unchecked,

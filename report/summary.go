@@ -15,7 +15,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
 	hasTable := s.Verdict == replay.Conforms && !o.Verbose
-	w.isWide = hasTable
+	w.isWide = hasTable || !o.Verbose && r.mayReassure() // as "not checked" may be among the labels
 	w.printf("%s: %s%s: %s\n", r.verdict(), r.emergency(), r.shortName(o)+r.besideLogs(), r.afterEmergency())
 	w.skipped(r.Use)
 	w.hazards(r)
@@ -23,7 +23,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if r.Short(o) {
 		w.opening(r.ending())
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
-			w.data(r) // "was anything lost?" deserves an answer even then
+			w.data(r, false) // "was anything lost?" deserves an answer even then
 		}
 		w.aspect("guessed", r.guessed(r.guessedLinks(), 1)...)
 		notable := r.Notable()
@@ -63,7 +63,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if listsRules && hasCause {
 		w.brokenRules(r)
 	}
-	w.data(r)
+	w.data(r, true)
 	w.unreadData(r)
 	w.history(r)
 	if hasTable {
@@ -89,7 +89,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.field("more", 100, u.Next())
 	}
 	for _, note := range r.notes(o.Verbose) {
-		w.fieldOrSteps(note.Topic, 100, note.Text)
+		w.note(r, note)
 	}
 	w.aspect("assumed", r.unproved(o.Verbose)...)
 	if o.Verbose {
@@ -107,6 +107,18 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.briefAccount(r)
 	}
 	return w.err
+}
+
+func isPlan(note replay.Note) bool { return note.Topic == "next" }
+
+// note writes a note. The rescue of lost records comes before the plan for Kafka's brokers, under the same label.
+func (w *writer) note(r *Report, note replay.Note) {
+	label := note.Topic
+	if isPlan(note) && r.rescue() != "" {
+		w.field(label, 100, r.rescue())
+		label = ""
+	}
+	w.fieldOrSteps(label, 100, note.Text)
 }
 
 // notes returns the notes to print, each with its place.

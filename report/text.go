@@ -80,7 +80,7 @@ func (x fault) text(out io.Writer, o TextOptions) error {
 			label = "state"
 		}
 		w.field(label, o.Width, f.labelled(f.Before))
-		w.field("step", o.Width, f.labelled(f.Step))
+		w.field("step", o.Width, f.labelledStep())
 		w.why(f.Pos, f.labelledWhy(), o.Width)
 	}
 	label := "also"

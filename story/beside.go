@@ -92,6 +92,9 @@ func (s *Story) unexplained(part *Story) *Story {
 func (s *Story) headline() string {
 	l := &s.found.Leaders
 	lost := "The leader was lost " + phrase.Times(l.Lost) + "."
+	if l.Planned > 0 {
+		lost += " It also changed " + phrase.Times(l.Planned) + " as planned."
+	}
 	switch {
 	case l.Lost == 0:
 		return ""

@@ -24,7 +24,7 @@ func (s *Story) Describe(storm Storm) string {
 // worstStorms returns sentences about the two largest storms.
 func (s *Story) worstStorms() (head []Sentence) {
 	for _, storm := range s.analysis().WorstStorms() {
-		head = append(head, inferred("There were "+s.Describe(storm)+".", storm.First.Place))
+		head = append(head, inferred("There were "+s.Describe(storm)+", won or not.", storm.First.Place))
 	}
 	return head
 }

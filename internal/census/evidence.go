@@ -29,7 +29,7 @@ type Cluster struct {
 	// partitions in full health.
 	IsBrokersView bool
 
-	mayBeOld bool // see [MayBeOld]
+	unreadVoters []string // see [MayBeOld]
 }
 
 // Name is the name of a partition.

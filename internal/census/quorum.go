@@ -31,9 +31,11 @@ func OfDisks(c *Census, disks Disks) *Census {
 	}
 	c = take(c.cluster, disks)
 	switch {
-	case !c.cluster.mayBeOld:
+	case c.cluster.unreadVoters == nil:
 	case len(c.risks) > 0:
-		c.Steps = []string{orderMatters(c.risks) + ": this metadata may be old, because the logs of a majority of the voters were not read"}
+		unread := c.cluster.unreadVoters
+		c.Steps = []string{orderMatters(c.risks) + ": this metadata may be old, because the logs of a majority of the voters were not read. " +
+			"Add the metadata " + prose.Choose(len(unread), "log of node ", "logs of nodes ") + prose.List(unread)}
 	case slices.Contains(c.Steps, anyOrder):
 		c.Steps = nil
 	}
@@ -41,10 +43,10 @@ func OfDisks(c *Census, disks Disks) *Census {
 	return c
 }
 
-// MayBeOld tells [OfDisks] that the log of c need not have all committed records. c may be nil.
-func MayBeOld(c *Census) {
+// MayBeOld tells [OfDisks] that the log of c need not have all committed records, since those of some voters were not read. c may be nil.
+func MayBeOld(c *Census, unreadVoters []string) {
 	if c != nil {
-		c.cluster.mayBeOld = true
+		c.cluster.unreadVoters = unreadVoters
 	}
 }
 

@@ -74,7 +74,7 @@ func TestStages(t *testing.T) {
 		want                 stall
 	}{
 		{atB, committed + appendTo("c", 0, 0, 1, true), atC, stall{"c", "send", 5, 83, "is sent no entry after 0"}},
-		{atB, committed + appendTo("c", 1, 0, 1, false), atC, stall{"c", "accept", 5, 83, "accepts no request of its leader; the wait has lasted 40"}},
+		{atB, committed + appendTo("c", 1, 0, 1, false), atC, stall{"c", "accept", 5, 83, "accepts no request of its leader; the last leader is a, and the wait has lasted 40 RPCs"}},
 		{atB, committed + snapshot, atC, stall{"c", "accept", 5, 83, "the snapshot at 1"}},
 		{atB, appendTo("b", 1, 0, 0, true), committed, stall{"a", "commit", 3, 43, "entry 1 of its own term"}},
 		{states, committed, state("b", "follower", 1, 1), stall{"b", "commit", 10, 49, "leaderCommit"}},

@@ -61,9 +61,14 @@ func (w *Watcher) stallOf(g *spec.Group, id spec.ID) (Stall, bool) {
 	}
 	d, isStalled := s.Diagnose()
 	lasted, name := s.waits[d.Symptom], g.NameOf(id)
+	seen := fmt.Sprintf("server %s %s; ", name, d.Seen)
+	if leader := w.reign.leader; leader != spec.Nil && leader != id {
+		seen += fmt.Sprintf("the last leader is %s, and ", g.NameOf(leader))
+	}
+	seen += fmt.Sprintf("the wait has lasted %s and their replies", prose.Plural(lasted.calls, "RPC"))
 	return Stall{
 		Group: g.Name, Server: name, Stage: d.Stage, First: lasted.first, Last: lasted.last,
-		Seen:   fmt.Sprintf("server %s %s; the wait has lasted %s", name, d.Seen, prose.Plural(lasted.calls, "answered call")),
+		Seen:   seen,
 		Advice: "Look at " + d.LookAt + "." + w.otherExplanation(d),
 	}, isStalled
 }

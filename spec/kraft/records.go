@@ -114,7 +114,7 @@ func (m *Machine) takeCensus() {
 	} else if !m.counted || m.census == nil {
 		m.census, m.counted = best.image.Census(), true
 		if best.disk.voterIDs.Len() > 0 && !m.hasMajorityOfDisks(best) {
-			census.MayBeOld(m.census.Full())
+			census.MayBeOld(m.census.Full(), m.unreadVoters(best))
 		}
 	}
 }

@@ -219,11 +219,15 @@ func (m *Machine) namesakesIn(n *node, lost []*topic) []*topic {
 // hasMajorityOfDisks reports whether the logs were read of a majority of the voters that a log lists. One of those has every
 // committed record.
 func (m *Machine) hasMajorityOfDisks(n *node) bool {
-	read := 0
+	return n.fetched || 2*len(m.unreadVoters(n)) < n.disk.voterIDs.Len()
+}
+
+// unreadVoters names the voters that a log lists, and whose own logs were not read.
+func (m *Machine) unreadVoters(n *node) (names []string) {
 	for _, id := range n.disk.voterIDs.Members() {
-		if int(id) < len(m.nodes) && m.nodes[id] != nil && m.nodes[id].disk.known {
-			read++
+		if int(id) >= len(m.nodes) || m.nodes[id] == nil || !m.nodes[id].disk.known {
+			names = append(names, m.base.Name(id))
 		}
 	}
-	return n.fetched || 2*read > n.disk.voterIDs.Len()
+	return names
 }

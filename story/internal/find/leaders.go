@@ -8,6 +8,7 @@ import (
 type Leaders struct {
 	Groups     int // how many have had a leader
 	Lost       int // how often one was lost
+	Planned    int // how often one left as planned, which is no loss
 	Leaderless int // in how many groups no later one is seen
 
 	Last     string // the last leader seen; empty if there is none
@@ -34,7 +35,9 @@ func (q *analysis) leaders() Leaders {
 		if l.IsShutDown && o.lostTo != nil && !o.lostTo.To.Known() {
 			continue
 		}
-		if (o.lostTo != nil || o.outage) && !o.endedAsPlanned() {
+		if o.endedAsPlanned() {
+			l.Planned++
+		} else if o.lostTo != nil || o.outage {
 			l.Lost++
 		}
 		if o.outage && o.next == nil {
