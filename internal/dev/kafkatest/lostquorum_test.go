@@ -34,6 +34,10 @@ func lostQuorum(t *testing.T, r Release, c *checker) {
 		stopInTurn := func() error {
 			return steps(o.allInSync, do(one.Stop), o.writes("all", "not3"), do(two.Stop), o.writes("all"))
 		}
+		knownBug := "" // which the return of node 3 leaves in the metadata
+		if r.reload4j() {
+			knownBug = "violation D15 .*KAFKA-18106.*"
+		}
 		const pointer = "order of starts matters.* prints for the data directories of all nodes"
 		return steps(
 			cluster.format, one.Start, two.Start, up(three), o.awaitBrokers,
@@ -51,7 +55,7 @@ func lostQuorum(t *testing.T, r Release, c *checker) {
 			// Node 3 goes on without a quorum.
 			stopInTurn, o.awaitResignation, o.prints("presumed voters.*"+pointer, "kraft://"+three.address()),
 			o.prints("not3-0.* offline.*This user sees 4 partitions.*"+pointer, "kraft://"+three.forClients),
-			o.followsDisks("Broker 1 must not start first"), o.readsBack,
+			o.followsDisks(knownBug+"Broker 1 must not start first"), o.readsBack,
 		)
 	})
 }
@@ -92,7 +96,7 @@ func (o *blackout) prints(pattern string, inputs ...string) func() error {
 		if !says(o.report, pattern) || says(o.report, "Writes resume") {
 			return fmt.Errorf("%w: want /%s/ and no other order, got\n%s", errNotRead, pattern, out)
 		}
-		// Kafka 3 may let the node that nobody has fenced register again while it leads. No other rule may be broken.
+		// Kafka 3 lets the node that nobody has fenced register again while it leads. No other rule may be broken.
 		for _, violation := range regexp.MustCompile(`(?m)^violation \w+ .*`).FindAllString(string(out), -1) {
 			if !o.release.reload4j() || !says(violation, "D15 .* broker 3 registers after a restart.* KAFKA-18106") {
 				return fmt.Errorf("%w: %s", errNotRead, violation)
