@@ -87,6 +87,13 @@ func summaryOf(t *testing.T, file string, change func(state)) string {
 	return out.String()
 }
 
+func TestTheCommitOfAnOnlyVoterIsNamed(t *testing.T) {
+	r := checkText(t, rewrite(t, "testdata/libraries/dragonboat-only-voter.ndjson.gz", func(state) {}), "")
+	var out strings.Builder
+	require.NoError(t, report.Summary(&out, r, report.TextOptions{Verbose: true}))
+	assert.Contains(t, strings.Join(strings.Fields(out.String()), " "), "commitIndex (of an only voter, beyond what it has stored or applied)")
+}
+
 func TestAPassIsShort(t *testing.T) {
 	files, _ := filepath.Glob("testdata/libraries/*.ndjson.gz")
 	for _, file := range files {

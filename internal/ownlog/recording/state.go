@@ -197,7 +197,10 @@ func (r *stateReader) awaitOwnDisk() {
 		return
 	}
 	if voters := r.g.ConfigOf(cmp.Or(c.Config, r.g.Voters)); voters != nil && voters.Quorum(spec.SetOf(r.a.Server)) {
-		c.CommitIndex = min(c.CommitIndex, max(r.a.Stored.LastIndex, c.AppliedIndex, r.s.CommitIndex))
+		if reliedOn := max(r.a.Stored.LastIndex, c.AppliedIndex, r.s.CommitIndex); c.CommitIndex > reliedOn {
+			c.CommitIndex = reliedOn
+			addKey(&r.g.Recording.Ignored, "commitIndex (of an only voter, beyond what it has stored or applied)")
+		}
 	}
 }
 
