@@ -70,6 +70,15 @@ func TestLinesRunTogether(t *testing.T) {
 	assert.Contains(t, r.Findings[0].Message, "it has several lines of the log")
 }
 
+// TestTwoLinesRunTogether: that may be a quotation, so the log is not damaged. It does not pass either.
+func TestTwoLinesRunTogether(t *testing.T) {
+	const other = "[2026-12-01 15:35:12,000] INFO the cleaner has nothing to do (kafka.log.LogCleaner)"
+	const ofRaft = "[2026-12-01 15:35:12,001] INFO [RaftManager id=1] Completed transition to Leader(epoch=1) (org.apache.kafka.raft.QuorumState)"
+	files := logsIn(t, wipedVoter)
+	assert.Equal(t, "conforms", checkFiles(t, without(files, 30, 60, other+"\n")).says)
+	assert.Equal(t, "inconclusive Q16", checkFiles(t, without(files, 30, 60, other+"    "+ofRaft+"\n")).says)
+}
+
 // TestNodesOfReplicas: each node has another id in each range, and only the logs of all show the two leaders.
 func TestNodesOfReplicas(t *testing.T) {
 	all := logsIn(t, "../samples/cockroachdb/two-leaders")[0].Text

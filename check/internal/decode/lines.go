@@ -34,6 +34,16 @@ const (
 // statedGap is the outcome of a line that says that others are left out. They may have shown anything.
 var statedGap = adapters.Outcome{Verdict: adapters.Ignored, Why: "says that lines are missing", Warn: adapters.RecordsMissing}
 
+// glued returns the outcome of a line that seems to be several. One of ordinary length may only quote another, so it is not called
+// damaged. It still prevents a pass.
+func glued(line []byte) adapters.Outcome {
+	const ordinary = 1 << 10
+	if len(line) > ordinary {
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGlued, Warn: adapters.CutLine}
+	}
+	return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "seems to be several lines of the log", Warn: adapters.RecordsMissing}
+}
+
 // Decoder turns the lines of one log into actions. It filters out blank, overlong and repeated lines before the adapter
 // sees them.
 type Decoder struct {
@@ -133,7 +143,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		return out
 	}
 	if l.duplicates != nil && ingest.Glued(rec.Data) {
-		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGlued, Warn: adapters.CutLine}
+		return glued(rec.Data)
 	}
 	same := !l.steps && l.same(rec.Data)
 	copied := same && unique(rec.Data)

@@ -306,6 +306,9 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out *adapters.Outcome)
 	if out.Warn == adapters.RecordsMissing {
 		d.Checker.Gap()
 		message = "this line says that lines of the log are left out here, and those may show a fault; check the whole log"
+		if out.Verdict == adapters.Unrecognised {
+			message = "this line " + out.Why + ", which were not checked and may show a fault; give each a line of its own"
+		}
 	}
 	if out.Warn == quality.RepeatedLine {
 		message = "the line repeats the one before it and was not replayed again"
