@@ -67,6 +67,9 @@ func (f *Finding) labelledWhy() []Evidence {
 	if f.ofKRaft {
 		return withNoun("node", why)
 	}
+	if f.Server == spec.Nil { // the numbers may be those of clients
+		return why
+	}
 	return withNoun("server", why)
 }
 
