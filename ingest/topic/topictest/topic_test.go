@@ -90,7 +90,7 @@ func TestVerdictAndPosition(t *testing.T) {
 	require.Equal(t, 1, code, err)
 	require.Contains(t, out, "violation V01")
 	require.Contains(t, out, "--> kafka://"+addr+"/raft?partition=1 offset 50\n")
-	require.Contains(t, out, "1  offset 40  2")
+	require.Contains(t, out, "1  offset 40  server 2")
 	require.Contains(t, err, "conforms: kafka://"+addr+"/raft?partition=0: 60 lines")
 
 	from, _, _ := tracecheck(t, nil, "decode", "kafka://"+addr+"/raft?partition=0&from=50")
