@@ -28,7 +28,9 @@ type answerKey struct {
 // checkAnswer notes an answer that is sent. For one that arrives, it reports whether it claims more than any that was sent.
 func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	m, book := &a.Message, &l.answers
-	if m.Type != spec.RequestVoteResponse && m.Type != spec.AppendEntriesResponse || m.From == spec.Nil || m.From == m.To {
+	countsForMajority := m.Type == spec.RequestVoteResponse || m.Type == spec.AppendEntriesResponse
+	isFromPeer := m.From != spec.Nil && m.From != m.To
+	if !countsForMajority || !isFromPeer {
 		return false
 	}
 	key := answerKey{kind: m.Type, from: m.From, to: m.To, term: m.Term}
@@ -41,7 +43,8 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	sender := l.writer(m.From)
 	hasOwnLines := sender.acts || l.group.WholeRun && l.acting > 1
 	senderShown := hasOwnLines && !sender.silent && a.Flags&spec.Ahead == 0
-	canCompare := m.Has&spec.MsgTerm != 0 && !book.unsure && sendsShown && senderShown
+	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
+	canCompare := termsAreKnown && sendsShown && senderShown
 	if !m.Success || !canCompare || book.has(key, m) {
 		return false
 	}

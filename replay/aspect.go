@@ -113,7 +113,9 @@ func (s *Summary) tallyOf(r *spec.Rule) Coverage {
 // keepsCommits reports whether Leader Completeness was decided for each leader, and there was a commit that one could have lacked.
 func (s *Summary) keepsCommits() bool {
 	c := s.tallyOf(&invariants.LeaderCompleteness.Rule)
-	return s.MaxCommit > 0 && s.Elections > 1 && c.Assumed == 0 && c.Verified >= s.Elections
+	couldHaveFailed := s.MaxCommit > 0 && s.Elections > 1
+	isDecidedForEach := c.Assumed == 0 && c.Verified >= s.Elections
+	return couldHaveFailed && isDecidedForEach
 }
 
 func (s *Summary) majorities() Aspect {

@@ -54,5 +54,6 @@ func (t *trial) noteGuesses(s *Summary) {
 	ofAll, ofTimes := t.lines.guesses(), t.lines.guessesOfTimes()
 	s.Assumed = s.Assumed.With(ofAll).With(ofTimes)
 	s.Mixed = s.Assumed != nil
-	s.Jumbled = s.Jumbled || ofAll != nil || ofTimes != nil && t.faulty.Len() > 0
+	findingsConfirmTimes := ofTimes != nil && t.faulty.Len() > 0
+	s.Jumbled = s.Jumbled || ofAll != nil || findingsConfirmTimes
 }

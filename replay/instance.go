@@ -100,7 +100,8 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 			return leads
 		}
 		isStillCandidate := a.After.Role == spec.Candidate && k.roles.candidate
-		return (isStillCandidate || k.ofEarlierRun && termShown) && term == s.CurrentTerm
+		mayHaveAnyRole := k.ofEarlierRun && termShown // its own cluster may still be running
+		return (isStillCandidate || mayHaveAnyRole) && term == s.CurrentTerm
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:
@@ -207,7 +208,8 @@ func (k *instance) linesIn(b *spec.Breach, term uint64) (lines []ownLine) {
 	for _, l := range k.lines {
 		// The evidence for a term may be the message that proves it, and not the line that showed it last.
 		raisedTerm := b.Rule == &invariants.TermMonotonicity.Rule && k.crowded && l.term > max(k.lastTerm, term)
-		raisedTerm = raisedTerm || k.ofEarlierRun && b.Server == k.server && l.term > term
+		broughtForeignTerm := k.ofEarlierRun && b.Server == k.server && l.term > term
+		raisedTerm = raisedTerm || broughtForeignTerm
 		if raisedTerm || slices.ContainsFunc(b.Why, func(e spec.Evidence) bool { return e.Ref == l.ref }) {
 			lines = append(lines, l)
 		}

@@ -17,7 +17,10 @@ func (c *Checker) Preview() (findings []*Finding) {
 		t.faults = slices.Clone(faults)
 		for _, found := range t.messageCheck.Preview() {
 			f := &Finding{Breach: *found.Breach, Term: found.Term, strength: t.strengthOf(&found)}
-			if c.hidden[f.Rule] || !c.Stands(f) || t.group.OfStates && t.isRepeated(f, true) {
+			if c.hidden[f.Rule] || !c.Stands(f) {
+				continue
+			}
+			if t.group.OfStates && t.isRepeated(f, true) { // the states have shown this fault already
 				continue
 			}
 			if found.ByAbsence {

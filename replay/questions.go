@@ -75,7 +75,8 @@ func (d decisions) showPartInElection() bool {
 	const ownState = ruletopic.Contents | ruletopic.KeptVotes | ruletopic.Roles
 	restarted := d.aboutEach(ruletopic.Leaders, ruletopic.Restarts, ruletopic.SingleVote, ownState)
 
-	return voted || campaigned || followed || restarted
+	tookPart := voted || campaigned || followed
+	return tookPart || restarted
 }
 
 // showReplication does not count the end of a log, which a production log shows at each start.

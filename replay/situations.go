@@ -90,7 +90,8 @@ func (t *trial) countSituations(s *Summary) {
 		sum := &s.Situations[i]
 		sum.Count += n
 		sum.NeedsSteps = sum.NeedsSteps && t.hasCalls()
-		sum.NeedsRestarts = sum.NeedsRestarts && !t.situations.Restarts && (t.hasCalls() || t.group.Shows&spec.ShowsRestart == 0)
+		mayHideRestarts := t.hasCalls() || t.group.Shows&spec.ShowsRestart == 0
+		sum.NeedsRestarts = sum.NeedsRestarts && !t.situations.Restarts && mayHideRestarts
 	}
 	s.OwnRecorder = s.OwnRecorder || t.hasCalls() || t.group.Recorded
 }

@@ -135,11 +135,13 @@ func (t *trial) isRepeated(f *Finding, isOfCall bool) bool {
 	const ofVotes = ruletopic.SingleVote | ruletopic.KeptVotes
 	isSame := func(known fault) bool {
 		isSameRule := known.rule == f.Rule || known.rule.Topics.HasAny(ofVotes) && f.Rule.Topics.HasAny(ofVotes)
-		isSamePlace := known.term == f.Term && (known.server == f.Server || f.Rule.Invariant() && !f.Rule.Topics.HasAny(ofVotes))
+		mayBlameAnyServer := f.Rule.Invariant() && !f.Rule.Topics.HasAny(ofVotes) // as with two leaders of one term
+		isSamePlace := known.term == f.Term && (known.server == f.Server || mayBlameAnyServer)
 		isSecondVote := isOfCall && f.Rule == spec.OneVotePerTerm // both an earlier reply and a state may contradict it
 		isNoWeaker := !known.isOpen || f.Open
 		isOtherEvidence := known.isOfCall != isOfCall || isSecondVote
-		return isSameRule && isSamePlace && isNoWeaker && isOtherEvidence
+		isSameFault := isSameRule && isSamePlace
+		return isSameFault && isNoWeaker && isOtherEvidence
 	}
 	if slices.ContainsFunc(t.faults, isSame) {
 		return true

@@ -299,7 +299,9 @@ func (c *Checker) settle(s *Summary) {
 			if open && f.RestsOn == nil {
 				f.RestsOn = t.guessesOfMajorities()
 			}
-			if f.Withdrawn && t.lines.guesses() != nil || t.rows != nil && f.RestsOn != nil {
+			isWithdrawnByGuess := f.Withdrawn && t.lines.guesses() != nil
+			restsOnRows := t.rows != nil && f.RestsOn != nil
+			if isWithdrawnByGuess || restsOnRows {
 				f.Missing = spec.Mark{}
 				f.Unless = f.RestsOn[0].Unless
 			}

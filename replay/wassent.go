@@ -9,10 +9,11 @@ func (c *Checker) Sent(a *spec.Action) spec.Truth {
 		return spec.Unknown
 	}
 	l, m := &c.trials[a.Group].lines, &a.Message
+	senderHasLines := int(m.From) < len(l.writers) && l.writers[m.From].acts
 	switch {
 	case l.sent.has(m.Fingerprint()):
 		return spec.Holds
-	case int(m.From) >= len(l.writers) || !l.writers[m.From].acts || l.writers[m.From].silent || !l.knowsSent(m):
+	case !senderHasLines || l.writers[m.From].silent || !l.knowsSent(m):
 		return spec.Unknown
 	}
 	return spec.Fails

@@ -49,7 +49,9 @@ func (m *Machine) noteOffer(s *server, vote *Message) {
 func (m *Machine) winsWithOfferedLog(s *server) {
 	term := s.knownTerm()
 	l, one := s.logs.one()
-	if s.disk.crashedIn < term || s.anyAnswer || !one || !l.whole() {
+	crashedInTerm := s.disk.crashedIn >= term
+	logIsKnown := one && l.whole()
+	if !crashedInTerm || !logIsKnown || s.anyAnswer { // votes without a line may replace those that are void
 		return
 	}
 	own := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
@@ -58,7 +60,8 @@ func (m *Machine) winsWithOfferedLog(s *server) {
 	var void *offered
 	for id := range s.offers {
 		o := &s.offers[id]
-		isLost := o.term == term && o.lastIndex > 0 && valid.Has(ID(id)) && o.outranks(own.LogIndex, own.LogTerm)
+		isCounted := o.term == term && valid.Has(ID(id))
+		isLost := isCounted && o.lastIndex > 0 && o.outranks(own.LogIndex, own.LogTerm)
 		if isLost && !(votesUnseen && m.mayGrant(m.server(ID(id)), own)) {
 			valid.Remove(ID(id))
 			void = o
@@ -125,7 +128,9 @@ func (m *Machine) keepsAskedTerm(s *server, term uint64) {
 func (m *Machine) judgeUnsentVote(vote *Message) {
 	voter := m.server(vote.From)
 	r := voter.voteRequests.last(RequestVoteRequest, vote.To, vote.Term)
-	if r != nil && r.outranked && voter.disk.crashedIn < vote.Term && !voter.askedUnseen(vote.Term) {
+	wasAhead := r != nil && r.outranked
+	mayHaveLostEntries := voter.disk.crashedIn >= vote.Term
+	if wasAhead && !mayHaveLostEntries && !voter.askedUnseen(vote.Term) {
 		m.votesUpToDate(voter, r, UpToDate, "its vote")
 	}
 }

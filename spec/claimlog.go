@@ -28,8 +28,9 @@ func (m *Machine) claimLog(s *server, c *State) {
 		m.endsInTermZero(s, c.LastIndex, AppendNeedsRequest)
 	}
 	s.logShownAt = m.ref
+	isStateOfLeader := m.ofState && c.Role == Leader
 	switch { // everything it appended as leader is visible now
-	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !(m.ofState && c.Role == Leader):
+	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
 		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
 	case s.roles.has(Leader):
 		s.mayAppend(s.knownTerm())

@@ -53,7 +53,8 @@ func (m *Machine) commitsBeforeApplying(s *server, c *State) {
 	next := s.configs[1]
 	entry := m.trail(next).index
 	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
-	if seesEachChange && s.leads() && s.commit.Lo.N < entry && entry <= c.CommitIndex {
+	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
+	if seesEachChange && s.leads() && commitsEntryNow {
 		s.configs[1] = s.configs[0]
 		m.commitsAtLeast(s, entry, nil)
 		s.configs[1] = next

@@ -68,7 +68,8 @@ func (m *Machine) configHasCause(s *server, c *State) {
 	logIsShown := c.Has&HasLastIndex != 0 && one && l.whole()
 	// The fast path, for nearly every line of etcd's raft: no entry is known, and the configuration stays.
 	isUnchanged := logIsShown && s.founding.config == c.Config && s.configSince.Ref != m.ref
-	if isUnchanged && m.Group.Profile.ConfigOnApply && len(m.changes) == 0 && l.End > 0 && m.lastUntold(l.Base) == l.End {
+	knowsNoEntry := len(m.changes) == 0 && l.End > 0 && m.lastUntold(l.Base) == l.End
+	if isUnchanged && m.Group.Profile.ConfigOnApply && knowsNoEntry {
 		s.founding.tip, s.founding.by, s.unexplainedConfig = l.Base, m.by, Mark{}
 		m.reportConfig(s, Unknown, m.by)
 		return
@@ -82,7 +83,8 @@ func (m *Machine) configHasCause(s *server, c *State) {
 	}
 	changed := s.configSince.Ref == m.ref && s.configWas != 0
 	startsEmpty := m.by.kind() == Restart && logIsShown && l.End == 0 // whoever starts it names its configuration
-	if truth == Unknown && changed && !startsEmpty && !m.hasEntryFor(c.Config) {
+	needsEntry := changed && !startsEmpty
+	if truth == Unknown && needsEntry && !m.hasEntryFor(c.Config) { // so the trace hides that entry
 		m.everyChangeSeen = false
 	}
 	s.unexplainedConfig = Mark{}
@@ -117,7 +119,8 @@ func (m *Machine) settleConfig(s *server) {
 		return
 	}
 	s.unexplainedConfig = Mark{}
-	if config == 0 || m.hasEntryFor(config) || m.sameVoters(s.founding.config, config) || s.snapshot.loading {
+	hasCause := m.hasEntryFor(config) || m.sameVoters(s.founding.config, config)
+	if config == 0 || hasCause || s.snapshot.loading { // a snapshot brings its own configuration
 		return
 	}
 	if s.founding.config == 0 && len(m.changes) == 0 && m.lastUntold(l.Base) == 0 {
@@ -138,7 +141,11 @@ func (m *Machine) found(s *server, log Tip, by Mark) {
 	untold := m.lastUntold(log)
 	tip, known := m.Lineage.At(log, untold)
 	entries, all := m.configsAfter(log, untold)
-	if c := m.Group.ConfigOf(s.configs[1]); c != nil && c.hasVoters() && (known || untold == 0) && all && len(entries) == 0 {
+	c := m.Group.ConfigOf(s.configs[1])
+	hasVoters := c != nil && c.hasVoters()
+	prefixIsKnown := known || untold == 0
+	noChangeFollows := all && len(entries) == 0
+	if hasVoters && prefixIsKnown && noChangeFollows {
 		s.founding = founding{tip, s.configs[1], by}
 	}
 }
@@ -247,14 +254,19 @@ func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
 func (m *Machine) keepsKind(s *server, e *Entry, t Tip) {
 	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
 	isChange := func(c configEntry) bool { return c.tip == t }
-	if e.Kind == UnknownEntry || m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange)) {
+	stateMayOmitVoters := m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))
+	if e.Kind == UnknownEntry || stateMayOmitVoters {
 		return
 	}
 	i := slices.IndexFunc(m.changes, isChange)
 	r := m.Lineage.Run(t.Run)
-	isToldCommand := i < 0 && len(m.changes) < maxConfigEntries && r.watched && !r.byPromise && r.Low <= t.Index && t.Index <= r.told
+	isNoKnownChange := i < 0 && len(m.changes) < maxConfigEntries // a full list may have dropped it
+	kindsWereShown := r.watched && !r.byPromise
+	isAmongShown := r.Low <= t.Index && t.Index <= r.told
+	isToldCommand := isNoKnownChange && kindsWereShown && isAmongShown
 	switch {
-	case i >= 0 && (e.Kind != Configuration || e.Config != 0 && !m.sameVoters(m.changes[i].config, e.Config)):
+	case i >= 0 && e.Kind != Configuration, // it was shown as a configuration before
+		i >= 0 && e.Config != 0 && !m.sameVoters(m.changes[i].config, e.Config):
 		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.changes[i].by, Tip: t, Index: t.Index, Earlier: m.changes[i].ref})
 	case isToldCommand && e.Kind == Configuration:
 		m.AddFact(&Fact{Kind: Content, Server: s.id, Tip: t, Index: t.Index})

@@ -76,7 +76,8 @@ func (m *Machine) comesBackEmpty(s *server, c *State) {
 		e := &m.changes[i]
 		before := m.Group.ConfigOf(e.before)
 		isOlder := removal != nil && m.Lineage.Same(removal.tip, e.tip, e.tip.Index) == Holds
-		if before == nil || !before.IsVoter(s.id) || m.Group.ConfigOf(e.config).IsVoter(s.id) || isOlder {
+		removesServer := before != nil && before.IsVoter(s.id) && !m.Group.ConfigOf(e.config).IsVoter(s.id)
+		if !removesServer || isOlder {
 			continue
 		}
 		if removal, truth = e, m.committedAnywhere(e.tip); truth != Fails {
@@ -112,7 +113,8 @@ func (m *Machine) losesPromise(s *server, c *State) bool {
 	v, hasVoted := d.vote(c.CurrentTerm)
 	losesTerm := c.Has&HasTerm != 0 && c.CurrentTerm < d.term.N
 	losesVote := c.Has&HasVote != 0 && hasVoted && c.VotedFor != v.candidate
-	return losesTerm || losesVote || d.proof.Index > 0 && m.mayHold(s, d.proof) == Holds
+	losesEntries := d.proof.Index > 0 && m.mayHold(s, d.proof) == Holds
+	return losesTerm || losesVote || losesEntries
 }
 
 // seesEveryCommit reports whether [Machine.committedAnywhere] can fail for certain. Otherwise the line of a commit may be absent,

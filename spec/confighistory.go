@@ -11,7 +11,9 @@ import (
 // configHistory returns the configurations in a log of s, the last one first, as far back as all are known. The one with
 // which s started has no entry, and so the index 0.
 func (m *Machine) configHistory(s *server, l *Log) []configEntry {
-	if p := &m.Group.Profile; p.ConfigOnApply || p.UncheckedConfigs || !l.whole() || l.Least != 0 {
+	lastEntryDecides := !m.Group.Profile.ConfigOnApply && !m.Group.Profile.UncheckedConfigs
+	logIsExact := l.whole() && l.Least == 0
+	if !lastEntryDecides || !logIsExact {
 		return nil
 	}
 	untold := m.lastUnpromised(l.Base)
@@ -51,7 +53,9 @@ func (m *Machine) configUpTo(s *server, log Tip, index uint64) *founding {
 		return m.firstConfigOf(s)
 	}
 	// A server that started empty has the bootstrapped entries from a leader.
-	if last, isKnown := m.Lineage.At(log, index); index > 0 && isKnown && m.isBeforeLeaders(last) && m.firstConfig.config != 0 {
+	last, isKnown := m.Lineage.At(log, index)
+	isBootstrapped := index > 0 && isKnown && m.isBeforeLeaders(last)
+	if isBootstrapped && m.firstConfig.config != 0 {
 		return &m.firstConfig
 	}
 	return nil
@@ -80,7 +84,8 @@ func (m *Machine) firstConfigOf(s *server) *founding {
 // recallConfig takes the configuration of s from its log, if no line shows it.
 func (m *Machine) recallConfig(s *server) {
 	l, one := s.logs.one()
-	if s.configs[0] != 0 || !one || l.Led != 0 || !m.believes(ShowsConfigLog) {
+	logIsKnown := one && l.Led == 0 // a leader may have appended a configuration since
+	if s.configs[0] != 0 || !logIsKnown || !m.believes(ShowsConfigLog) {
 		return
 	}
 	history := m.configHistory(s, l)
@@ -117,7 +122,8 @@ func (m *Machine) staysVoter(s *server) bool {
 	history := m.configHistory(s, l)
 	lacks := func(e configEntry) bool { return !m.Group.ConfigOf(e.config).IsVoter(s.id) }
 	removes := func(e configEntry) bool { return lacks(e) && m.mayHold(s, e.tip) != Holds }
-	return len(history) > 0 && history[0].tip.Index > 0 && !lacks(history[0]) && !slices.ContainsFunc(m.changes, removes)
+	isVoterByEntry := len(history) > 0 && history[0].tip.Index > 0 && !lacks(history[0])
+	return isVoterByEntry && !slices.ContainsFunc(m.changes, removes)
 }
 
 // isOnlyOfNewcomers reports whether a configuration is no more than what some servers were started with. It then says nothing

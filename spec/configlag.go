@@ -24,7 +24,8 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 		log, known = m.Lineage.At(log, min(log.Index, a.Entries[0].Index-1)) // it cannot have applied what it appends now
 	}
 	entries, all := m.configsAfter(log, s.configIndex)
-	if !known || !all || mayBeFirst || m.lastUntold(log) > s.configIndex {
+	knowsLaterChanges := known && all && m.lastUntold(log) <= s.configIndex
+	if !knowsLaterChanges || mayBeFirst {
 		return 0
 	}
 	for _, e := range slices.Backward(entries) {
@@ -50,7 +51,8 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 // isFoundedByBootstrap reports whether s is leaving the group's first configuration, which stands for bootstrapped entries.
 func (m *Machine) isFoundedByBootstrap(s *server, log Tip) bool {
 	term, known := m.Lineage.Term(s.founding.tip)
-	return known && m.isBootstrapTerm(term) && m.isFounded(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
+	isBootstrapped := known && m.isBootstrapTerm(term)
+	return isBootstrapped && m.isFounded(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
 }
 
 // unapplied returns the changes of the voters in a log that s cannot have applied if it uses c, the last one first.

@@ -96,12 +96,13 @@ func (m *Machine) sendsLate(s *server, msg *Message) {
 		match = led.match[msg.To]
 	}
 	const limit = "it had committed at most %d while it led"
+	lacksConsistencyCheck := msg.Type == HeartbeatRequest && msg.Has&MsgLogIndex == 0
 	switch {
 	case msg.Type == InstallSnapshotRequest && msg.LogIndex > led.commit.N:
 		m.reportLate(s, sprintf("a snapshot up to %d", msg.LogIndex), sprintf(limit, led.commit.N), led.commit)
 	case msg.Commit > led.commit.N:
 		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf(limit, led.commit.N), led.commit)
-	case msg.Type == HeartbeatRequest && msg.Has&MsgLogIndex == 0 && msg.To != s.id && msg.Commit > match:
+	case lacksConsistencyCheck && msg.To != s.id && msg.Commit > match:
 		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf("%s had acknowledged only %d", m.Name(msg.To), match), Bound{})
 	default:
 		m.decide(lateRequestFromOwnTerm, Holds)
@@ -111,7 +112,8 @@ func (m *Machine) sendsLate(s *server, msg *Message) {
 // entryOfSuccessor returns an entry in a request that the leader of its term cannot have had; term 0 if there is none.
 func (m *Machine) entryOfSuccessor(msg *Message) (index, term uint64) {
 	previous, known := m.Lineage.Term(m.branch(msg.Term, msg.LogIndex))
-	differs := known && msg.LogIndex > 0 && msg.LogTerm != 0 && msg.LogTerm != previous
+	namesPrevious := msg.LogIndex > 0 && msg.LogTerm != 0
+	differs := known && namesPrevious && msg.LogTerm != previous
 	switch {
 	case differs || msg.LogTerm > msg.Term:
 		return msg.LogIndex, msg.LogTerm

@@ -10,7 +10,9 @@ const maxKindSearch = 1 << 10
 func (m *Machine) rememberKind(s *server, t Tip, kind EntryKind) {
 	p := &m.Group.Profile
 	maySkip := p.AppliesCommandsOnly || m.impliesMessages() // a later line may show that no-ops are not applied
-	if kind == Command && maySkip || kind == Signature && p.SignedCommits {
+	mustBeApplied := kind == Command && maySkip
+	countsInElections := kind == Signature && p.SignedCommits
+	if mustBeApplied || countsInElections {
 		m.Remember(&m.kinds, t, uint64(kind), m.ref, s.id)
 	}
 }

@@ -43,7 +43,8 @@ func (f *fall) shows(n uint64) {
 
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
-	countsOnce := m.impliesMessages() && !s.answeredLate() && (s.leads() || m.commitsAsLeader(s))
+	actsAsLeader := s.leads() || m.commitsAsLeader(s)
+	countsOnce := m.impliesMessages() && !s.answeredLate() && actsAsLeader
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
@@ -53,7 +54,8 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 
 // mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
 func (m *Machine) mayCountAgain(s *server) bool {
-	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && (s.answeredLate() || s.anyAnswer)
+	mayHaveLateAnswer := s.answeredLate() || s.anyAnswer
+	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && mayHaveLateAnswer
 }
 
 // answeredLate reports whether a late answer may have lowered a matchIndex of s.

@@ -165,7 +165,8 @@ func (l *life) isOverAt(a *Action) bool {
 	foundedAgain := a.Lifetime == Founds && pastFirstElection
 	leaderHasData := l.leader != Nil && !l.emptied.Has(l.leader)
 	joinsLate := l.latecomers.Has(a.Server) && leaderHasData
-	return l.dissolved || foundedAgain || winsOldTerm && !joinsLate
+	isRebuilt := winsOldTerm && !joinsLate
+	return l.dissolved || foundedAgain || isRebuilt
 }
 
 // mayBeOfNext reports whether a server without data shows a term that this group has already had.

@@ -15,7 +15,8 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	changed = s.configs[1] != c.Config
 	if changed {
 		m.followsByStep(s, m.Group.ConfigOf(s.configs[1]), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
-		if m.Group.Profile.ConfigOnApply && (!m.ofState || s.leads()) && m.givesUpJoint(s, c.Config) {
+		showsEachChange := !m.ofState || s.leads() // the state of a follower may skip some
+		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
 			m.assumes("joint-given-up")
 		}
 		m.leavesConfig(s)

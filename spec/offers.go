@@ -43,8 +43,13 @@ func (s *server) listOffers() {
 // wasOffered reports whether s has received a snapshot that ends with index@term. Term 0 is unknown.
 func (m *Machine) wasOffered(s *server, index, term uint64) Truth {
 	o := &s.snapshot.offers
-	same := func(e offer) bool { return e.index == index && (e.term == term || e.term == 0 || term == 0) }
-	unseen := !o.complete || index <= o.unlisted || s.anyRequest || !m.seesReceipts() || m.electionsOnly()
+	same := func(e offer) bool {
+		termIsUnknown := e.term == 0 || term == 0
+		return e.index == index && (e.term == term || termIsUnknown)
+	}
+	mayBeUnlisted := !o.complete || index <= o.unlisted
+	mayLackLine := s.anyRequest || !m.seesReceipts() || m.electionsOnly()
+	unseen := mayBeUnlisted || mayLackLine
 	return Is(slices.ContainsFunc(o.of, same)).unless(unseen)
 }
 

@@ -117,7 +117,9 @@ func (m *Machine) waitsForCommits(s *server, next ConfigID) {
 func (m *Machine) finishesJoint(s *server, before *Config, change *configEntry, next *Config) {
 	joint := m.Group.ConfigOf(change.config)
 	incoming := slices.DeleteFunc(slices.Clone(joint.Quorums), before.has)
-	if len(joint.Quorums) != 2 || len(incoming) != 1 || next.has(incoming[0]) || singleStep(joint, next) != Holds {
+	knowsNewVoters := len(joint.Quorums) == 2 && len(incoming) == 1
+	goesBack := knowsNewVoters && !next.has(incoming[0]) && singleStep(joint, next) == Holds
+	if !goesBack {
 		return
 	}
 	b := m.breaks(SingleStepOrJoint, s, Fails)

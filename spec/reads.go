@@ -125,7 +125,9 @@ func (m *Machine) readsCommitted(s *server, index uint64) {
 		return
 	}
 	// The state machine may be ahead of the commit index after a restart.
-	outlived := index <= s.applied.Lo.N || s.committedBeforeRestart(index) || m.outlivedCommit(s, index) && !s.leads()
+	outlived := index <= s.applied.Lo.N || // a line has shown it applied
+		s.committedBeforeRestart(index) ||
+		m.outlivedCommit(s, index) && !s.leads() // a restart without a line would have ended its leadership
 	b := m.breaks(readWithinCommit, s, m.mayBeCommitted(s, index).And(m.mayReach(s, index)).unless(outlived))
 	if b == nil {
 		return

@@ -102,7 +102,8 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 	shown := msg.Has&MsgMatch != 0
 	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
 	mayFall := m.Group.Profile.CommitMayFall
-	acknowledgesNothing := shown && msg.Match == 0 && !letter && !mayFall
+	mayLowerMatch := letter || mayFall // then even matchIndex 0 has an effect
+	acknowledgesNothing := shown && msg.Match == 0 && !mayLowerMatch
 	if refuses || acknowledgesNothing {
 		return
 	}
@@ -162,7 +163,8 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	}
 	p := &m.Group.Profile
 	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
-	if s.anyAnswer && unseenMayLower || s.answeredLate() && !p.MatchAsLastSaid {
+	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, mayLowerMatch has followed it
+	if s.anyAnswer && unseenMayLower || lateMayLower {
 		return // an answer without a line may have lowered it, or a late one
 	}
 	k := s.matchOf(peer)

@@ -104,7 +104,8 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	after := &m.action.After
 	// A program may write its first entries in term 0.
 	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
-	if e.Term > s.term.Hi.N && !bootstraps && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
+	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
+	if needsLaterTerm && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
 		m.mayEnter(s)
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))

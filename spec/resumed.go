@@ -8,7 +8,9 @@ func (m *Machine) resumes(s *server, c *State) bool {
 	term := c.CurrentTerm
 	run := m.Lineage.Run(m.Lineage.Find(term))
 	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(run.End, run.Low)
-	if s.lastLine != s.startedAt || run.Leader != s.id || s.term.Lo.N > term || !hasKeptEntries {
+	hasJustRestarted := s.lastLine == s.startedAt
+	isItsTerm := run.Leader == s.id && s.term.Lo.N <= term
+	if !hasJustRestarted || !isItsTerm || !hasKeptEntries {
 		return false
 	}
 	m.assumes("leader-resumes")

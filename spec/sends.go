@@ -148,8 +148,11 @@ func (m *Machine) asksForPreVote(s *server, msg *Message) {
 		}
 		// A log that it had before is not more up to date than the one that it has now.
 		last := m.lastTerm(l)
-		behind := msg.LogTerm < last && s.role != PreCandidate || msg.LogIndex < l.End && m.hasEntry(l, msg.LogIndex, msg.LogTerm) != Fails
-		return Is(msg.LogIndex == l.End && (msg.LogTerm == last || l.End == 0)).unless(mayBeOld && behind)
+		hasOlderTerm := msg.LogTerm < last && s.role != PreCandidate
+		mayBePrefix := msg.LogIndex < l.End && m.hasEntry(l, msg.LogIndex, msg.LogTerm) != Fails
+		behind := hasOlderTerm || mayBePrefix
+		isCurrent := msg.LogIndex == l.End && (msg.LogTerm == last || l.End == 0)
+		return Is(isCurrent).unless(mayBeOld && behind)
 	})
 	if b := m.breaks(CandidateOffersOwnLog, s, truth); b != nil {
 		own := m.logsText(&s.logs)
@@ -164,7 +167,9 @@ func (m *Machine) asksForPreVote(s *server, msg *Message) {
 // logs that such requests lead to. Call it if s cannot have taken one: it would then be a follower in the entry's term.
 func (m *Machine) ignoredRequests(s *server, index, term uint64) bool {
 	l := s.logs.of[0] // the log that a line showed last
-	isNew := term > m.Group.Profile.BootstrapTerm && s.logs.n > 0 && l.whole() && m.hasEntry(&l, index, term) == Fails
+	needsLeader := term > m.Group.Profile.BootstrapTerm
+	logIsKnown := s.logs.n > 0 && l.whole()
+	isNew := needsLeader && logIsKnown && m.hasEntry(&l, index, term) == Fails
 	if isNew {
 		s.logs.set(l, s.logs.by)
 	}

@@ -44,10 +44,11 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 		b.Allowed = sprintf("a snapshot up to %d", s.applied.Hi.N)
 		m.finish(b, sprintf("takes a snapshot up to %d", a.Index), FieldSnapshotIndex, FieldApplied)
 	}
-	if l, one := s.logs.one(); a.Term != 0 && a.Index != 0 && (!one || a.Index <= l.End) {
+	namesEntry := a.Term != 0 && a.Index != 0
+	if l, one := s.logs.one(); namesEntry && (!one || a.Index <= l.End) {
 		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
 	}
-	if a.Term != 0 && a.Index != 0 && !m.quiet {
+	if namesEntry && !m.quiet {
 		m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
 	}
 	if a.HasHash {
@@ -263,7 +264,9 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 	sn := &s.snapshot
 	mayBeOffered := len(sn.offers.of) > 0 || sn.offers.unlisted != 0 || s.anyRequest
 	allAreShown := m.believes(ShowsSnapshots|ShowsReceives) && m.Group.Profile.BootstrapTerm == 0
-	return sn.noneOfItsOwn && sn.covers.Lo.N == 0 && sn.covers.open() && allAreShown && !mayBeOffered
+	noneWasShown := sn.covers.Lo.N == 0 && sn.covers.open()
+	noneHasArrived := allAreShown && !mayBeOffered
+	return sn.noneOfItsOwn && noneWasShown && noneHasArrived
 }
 
 // keptUnder checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the

@@ -32,7 +32,8 @@ func (m *Machine) seesCauses() bool {
 // hasNotStood reports whether s cannot have asked for votes in a term.
 func (m *Machine) hasNotStood(s *server, term uint64) bool {
 	c := &s.campaignTerms
-	return m.seesCauses() && c.isKnown && term >= c.since && !slices.Contains(c.terms, term)
+	wouldBeListed := m.seesCauses() && c.isKnown && term >= c.since
+	return wouldBeListed && !slices.Contains(c.terms, term)
 }
 
 // votesByShownLog checks a new vote against the log that s had before its step, unless the step has left it a worse one. A vote

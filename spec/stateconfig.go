@@ -9,7 +9,8 @@ import "cmp"
 func (m *Machine) proposesInState(s *server, a *Action) {
 	var changes []Entry
 	for _, e := range a.Entries {
-		if e.Kind == Configuration && s.logs.n == 1 && e.Index > s.logs.of[0].End && e.Term == a.After.CurrentTerm {
+		isNewAndOwn := s.logs.n == 1 && e.Index > s.logs.of[0].End && e.Term == a.After.CurrentTerm
+		if e.Kind == Configuration && isNewAndOwn {
 			changes = append(changes, e)
 		}
 	}
@@ -28,7 +29,8 @@ func (m *Machine) proposesInState(s *server, a *Action) {
 // [Profile.ConfigOnApply] that breaks no rule until a quorum is counted across both.
 func (m *Machine) risksSecondChange(s *server, next ConfigID) {
 	last, has := m.latest(s)
-	if !m.Group.Profile.ConfigOnApply || has != Holds || next == 0 || last.config == 0 {
+	bothAreKnown := has == Holds && next != 0 && last.config != 0
+	if !m.Group.Profile.ConfigOnApply || !bothAreKnown {
 		return
 	}
 	bothChangeVoters := !m.sameVoters(s.configs[1], last.config) && !m.sameVoters(last.config, next)
@@ -42,13 +44,16 @@ func (m *Machine) risksSecondChange(s *server, next ConfigID) {
 // one up to some index between those that s has applied and committed.
 func (m *Machine) usesConfigOfLog(s *server, c *State) {
 	if s.lastLine == 0 || m.by.kind() == Restart && c.SnapshotIndex == 0 {
-		s.isJoining = !m.sameVoters(c.Config, m.Group.Voters) && (s.lastLine == 0 || s.isJoining || c.LastIndex == 0)
+		mayBeNewcomer := s.lastLine == 0 || s.isJoining || c.LastIndex == 0
+		s.isJoining = mayBeNewcomer && !m.sameVoters(c.Config, m.Group.Voters)
 	}
-	if m.firstConfig.config == 0 && c.Role == Leader && m.Elections == 1 && m.Group.WholeRun {
+	isFirstLeader := c.Role == Leader && m.Elections == 1 && m.Group.WholeRun
+	if m.firstConfig.config == 0 && isFirstLeader {
 		m.firstConfig = founding{config: cmp.Or(s.configs[0], c.Config), by: m.by}
 	}
 	l, one := s.logs.one()
-	if len(m.changes) == 0 || !one || !l.whole() || c.Has&HasLastIndex == 0 {
+	logIsShown := one && l.whole() && c.Has&HasLastIndex != 0
+	if len(m.changes) == 0 || !logIsShown {
 		return
 	}
 	applied, committed := l.End, l.End
@@ -69,13 +74,16 @@ func (m *Machine) configBetween(log Tip, first, last uint64, c ConfigID) (due co
 	untold := m.lastUntold(log)
 	entry, all := m.lastConfigAfter(log, untold, func(e *configEntry) bool {
 		mayBeTurnedDown := m.Group.Profile.ConfigOnApply && !m.trail(e.config).used
-		return e.tip.Index <= last && m.sameVoters(e.config, c) || e.tip.Index <= first && !mayBeTurnedDown
+		explainsIt := e.tip.Index <= last && m.sameVoters(e.config, c)
+		mustBeApplied := e.tip.Index <= first && !mayBeTurnedDown
+		return explainsIt || mustBeApplied
 	})
 	isPastBootstrap := untold <= m.bootstrapEnd && first >= m.bootstrapEnd
+	firstConfigCounts := all && isPastBootstrap && m.firstConfig.config != 0
 	switch {
 	case entry != nil:
 		due = *entry
-	case all && isPastBootstrap && m.firstConfig.config != 0 && m.Group.ConfigOf(c).hasVoters():
+	case firstConfigCounts && m.Group.ConfigOf(c).hasVoters(): // a server that waits to be added has none
 		due = configEntry{config: m.firstConfig.config, ref: m.firstConfig.by.Ref, by: m.firstConfig.by.server()}
 	default:
 		return due, Unknown

@@ -49,7 +49,10 @@ func (m *Machine) finishDisk(s *server) {
 // hasStoredVote reports whether the vote that s has in memory may be on its disk.
 func (s *server) hasStoredVote(term uint64, candidate ID) bool {
 	disk := &s.stored
-	return disk.Has == 0 || disk.CurrentTerm == term && (disk.Has&HasVote == 0 || disk.VotedFor == candidate)
+	if disk.Has == 0 { // no line shows its disk
+		return true
+	}
+	return disk.CurrentTerm == term && (disk.Has&HasVote == 0 || disk.VotedFor == candidate)
 }
 
 // gatherVotes sets the votes with which s may win a term. One that was given before a crash of s may arrive after it.
