@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file writes the "checked" and "not checked" lines of a summary. They say what a pass covers: the elections, the entries,
+// the servers' data and the replies to clients.
+
 // Aspect is one thing that a reader may take a pass to promise, and whether the input allowed us to check it.
 type Aspect struct {
 	Topic   string `json:"topic"` // one word, such as [TopicData]

@@ -5,6 +5,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file lists the classic bugs of a Raft, each with the rules that catch it and with what a recording must show for that.
+
 // Bug is one of the classic bugs of a Raft. A pass names those that its recording could not have shown; see [Unseen].
 type Bug struct {
 	ID    string       // such as "double-vote"; it never changes

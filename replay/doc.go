@@ -2,4 +2,7 @@
 // findings and coverage. Users are not meant to call it.
 //
 // It knows neither files nor formats. Actions may come from an adapter, a test or a simulator.
+//
+// Begin with checker.go, which takes each action. lines.go checks the trace itself, trial.go tells a violation from a missing line,
+// and summary.go gives the verdict.
 package replay

@@ -5,6 +5,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/judge"
 )
 
+// This file keeps a trace from passing if too little of it was understood or checked.
+
 const (
 	// MinRules was how many rules had to have anything to check.
 	//

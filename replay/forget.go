@@ -6,6 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file frees the entries of old terms while an endless trace is watched. Like a garbage collector, it keeps those to which a
+// machine still refers.
+
 // Forget bounds the memory of a group in an endless trace: its readings forget the entries of all but the latest terms.
 // It is cheap unless there is much to forget. See [spec.Lineage.Forget].
 func (c *Checker) Forget(group uint32, latest int) {

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
 )
 
+// This file reports the fields of Raft's RPCs that were not found in a recording of calls, and what could not be checked without
+// them.
+
 // Gap is a key of Figure 2 that was not read.
 type Gap struct {
 	Key   string // such as "prevLogTerm"

@@ -6,8 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// The replay takes the lines of a group for those of one cluster, in their true order, with one name for each server. Once a
-// sign speaks against one of these, it is a guess, and the findings of that group rest on it.
+// This file names the doubts about a trace that make its findings inconclusive. The replay assumes one cluster, lines in their
+// true order, and one name for each server. Once a line speaks against one of these, it is only a guess.
 
 const mixedOrMisordered = "the trace mixes several clusters, or its lines are out of order"
 

@@ -7,6 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file compares the replicas of a production system by the hashes of their data and the lists of members that they log
+// ([spec.Holding]). Package holdings does the comparing; here its differences become findings.
+
 // hold compares what a line says that its server holds with what the others have said.
 func (c *Checker) hold(a *spec.Action, h *spec.Holding) {
 	for int(a.Group) >= len(c.holdings) {

@@ -7,6 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
+// This file checks the trace itself, before the machine sees a line. numbers.go, sent.go, order.go, mixture.go and unknownname.go
+// have the single checks.
+
 // lines checks the lines of a group before they are replayed. Is a line missing, repeated or late? Was every received
 // message sent? Do the lines come from one cluster, oldest first?
 //
@@ -159,7 +162,7 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	}
 	l.follow(w, a)
 	if l.seam.open {
-		l.crossed(w, a)
+		l.dismissSeam(w, a)
 	}
 	l.calm = !l.lost && l.round.starts == 0 && !l.seam.open
 	w.steady = nil

@@ -49,8 +49,8 @@ func TestLines(t *testing.T) {
 			out.WriteString("the trace proves nothing")
 		case l.guesses() != nil:
 			out.WriteString("the trace may prove nothing")
-		case l.disordered() != nil:
-			out.WriteString("the order of the lines proves nothing: " + l.disordered().Message)
+		case l.disorderFlaw() != nil:
+			out.WriteString("the order of the lines proves nothing: " + l.disorderFlaw().Message)
 		case out.Len() == 0:
 			out.WriteString("in order")
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
-// A log may also show the replicated data. Then [Summary.Account] says what was lost. A [Finding] is something the
-// protocol forbids; a [loss.Loss] is something the settings allow.
+// This file passes the lines about Kafka's partitions to the ledger that works out which data was lost; see [Summary.Account]. A
+// [Finding] is something that the protocol forbids, while a loss is something that the settings allow.
 
 // Loss is the verdict on a trace that breaks no rule, and in which data was lost.
 const Loss Verdict = "loss"

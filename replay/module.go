@@ -11,6 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/own"
 )
 
+// This file asks a TLA+ module for a second opinion.
+//
 // With [Options.Module], a module judges each line beside the machine: Core.tla for a recording of states, and otherwise Raft.tla.
 // A trace conforms only if both accept it. A line that only the module refuses is no violation: one of the two is wrong, and the
 // trace cannot say which.

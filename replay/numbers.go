@@ -6,6 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file checks the line numbers or time stamps of each server, to find lines that are missing, repeated or late.
+
 // inSequence checks the number of a line and reports whether to replay it. Repeated and late lines are skipped.
 func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	if a.Flags&spec.LinesLost != 0 {

@@ -5,6 +5,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
+// This file detects a log in the wrong order: newest line first, rotated files that were joined wrongly, or one server's log after
+// another's. Terms seem to fall in such a log, and that is no fault of a server.
+
 // onlyFalls is how many decreases indicate reverse order, if hardly anything increases.
 const onlyFalls = 4
 
@@ -12,7 +15,7 @@ const onlyFalls = 4
 func (l *lines) falls(w *writer, was *shownState) {
 	isMergedByTime := l.group.Apart && l.undated.ref == 0
 	switch {
-	case (w.counts || isMergedByTime) && !l.searches(): // the order is certain, so the server itself has gone back
+	case (w.counts || isMergedByTime) && !l.looksForMixture(): // the order is certain, so the server itself has gone back
 		return
 	case w.at.term < was.term:
 		l.fell++
@@ -55,8 +58,8 @@ func (l *lines) fallsBack() {
 	}
 }
 
-// crossed dismisses a suspected seam if a server continues normally across it.
-func (l *lines) crossed(w *writer, a *spec.Action) {
+// dismissSeam dismisses a suspected seam if a server continues normally across it.
+func (l *lines) dismissSeam(w *writer, a *spec.Action) {
 	if (a.Before.Has|a.After.Has)&spec.HasTerm != 0 && !w.fresh && !l.seam.fallen.Has(a.Server) {
 		l.seam = seam{}
 	}
@@ -68,8 +71,8 @@ type undated struct {
 	server spec.ID
 }
 
-// disordered returns the flaw that explains why findings that depend on the order of lines are inconclusive.
-func (l *lines) disordered() *spec.Breach {
+// disorderFlaw returns the flaw that explains why findings that depend on the order of lines are inconclusive.
+func (l *lines) disorderFlaw() *spec.Breach {
 	u := l.undated
 	if u.ref == 0 || l.signs.found != nil {
 		return nil
@@ -92,8 +95,8 @@ type heard struct {
 // began.
 const enoughHeard = 3
 
-// hears notes a message of a server that has no lines yet.
-func (l *lines) hears(from *writer, a *spec.Action) {
+// noteEarlyMessage notes a message of a server that has no lines yet.
+func (l *lines) noteEarlyMessage(from *writer, a *spec.Action) {
 	m := &a.Message
 	h := &from.heard
 	// Skip messages that do not prove what state the sender had reached by now.

@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// This file lets the watcher of a live recording see the findings that are still held back, because the line of an RPC may arrive
+// late.
+
 // Preview returns the violations that the calls so far would have if the trace ended here, and that are not reported yet because
 // their claims wait for late lines. One that a late line could still explain is inconclusive. It changes nothing, so the
 // findings are reported again when they are due.

@@ -7,8 +7,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// An explanation is tested before it is printed: the trace is replayed once more, with the line that is said to be
-// missing, or with the key of the profile that is said to help.
+// This file tests an explanation before it is printed. It replays the trace once more, with the line that is said to be missing,
+// or with the key of the profile that is said to help.
 
 // history is the beginning of a group's trace.
 type history struct {

@@ -2,6 +2,8 @@ package replay
 
 import "github.com/tracecheck/tracecheck/spec"
 
+// This file notes which kinds of values a trace has really had, so that the summary can list them.
+
 // shown records what the lines of a group have really shown, regardless of what the adapter promises.
 type shown struct {
 	claims   spec.StateFields

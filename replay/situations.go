@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file reports how often a test has reached the situations in which Rafts go wrong, such as that of Figure 8. Package
+// situations counts them.
+
 // Situation is something in which Rafts go wrong, and how often it has occurred. A trace that conforms says nothing about
 // the situations that it lacks.
 type Situation struct {

@@ -9,6 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file reports where a recorded run is stuck at its end, such as a lock that is never released. Package stall finds those
+// waits.
+
 // progress is what a recording shows of how its run ends. It changes no verdict.
 type progress struct {
 	watcher    stall.Watcher

@@ -16,6 +16,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
+// This file sums up a trace after its last line. [Checker.Finish] decides which findings are violations, counts the coverage of
+// each rule, and gives the verdict.
+
 // Summary is what replay knows of a trace after its last action.
 type Summary struct {
 	Verdict   Verdict

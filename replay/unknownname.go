@@ -9,6 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
+// This file detects names in a trace that refer to no server.
+
 // An unknownName is a name that refers to no server. People who instrument a Raft make two mistakes with names. They
 // write "no vote" as 0, -1 or "none", which looks like a vote for a server. Or they give a server two names, such as
 // n1 on its own lines and 10.0.0.1 as a peer.
@@ -30,9 +32,9 @@ var blanks = []string{"0", "-1", "none", "nil", "<nil>", "null", "undefined", "-
 // enoughPeers is how many messages to or from an unknown name rule out a coincidence.
 const enoughPeers = 3
 
-// halfSaid handles a message without a peer. Only the server's state is used, and the message counts as a missing
+// dropPeerlessMessage handles a message without a peer. Only the server's state is used, and the message counts as a missing
 // line.
-func (l *lines) halfSaid(w *writer, a *spec.Action) {
+func (l *lines) dropPeerlessMessage(w *writer, a *spec.Action) {
 	a.Kind = spec.Observe
 	a.Message = spec.Message{}
 	l.lost = true
@@ -87,8 +89,8 @@ func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	claim.VotedFor = spec.Nil
 }
 
-// meets notes the other end of a message.
-func (l *lines) meets(a *spec.Action, id spec.ID) {
+// notePeer notes the other end of a message.
+func (l *lines) notePeer(a *spec.Action, id spec.ID) {
 	if id == spec.Nil || id == a.Server {
 		return
 	}
@@ -138,8 +140,8 @@ func (l *lines) misnamed() bool {
 	return slices.ContainsFunc(l.unknownNames, func(s *unknownName) bool { return !s.blank && l.unknown(s) })
 }
 
-// voids counts the names that refer to no server.
-func (l *lines) voids() (n int) {
+// countUnknownNames counts the names that refer to no server.
+func (l *lines) countUnknownNames() (n int) {
 	for _, s := range l.unknownNames {
 		if l.unknown(s) {
 			n++

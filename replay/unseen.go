@@ -4,6 +4,8 @@ import (
 	"slices"
 )
 
+// This file lists the classic bugs (see bugs.go) that a pass does not rule out, because the recording lacks what would show them.
+
 // Unseen says which of the classic bugs a recording could not have shown, even if they had acted. It follows from the results of
 // the rules. A bug that the test has never provoked is another gap; see [Situation].
 type Unseen struct {

@@ -1,5 +1,7 @@
 package spec
 
+// This file defines a broken rule, with everything that a report needs to explain it.
+
 // Ref is the position of a line of a trace: compact, ordered within one source,
 // and opaque here, as a token.Pos is in go/token. Package ingest makes Refs and
 // resolves them. The zero Ref is no position.

@@ -2,6 +2,8 @@ package spec
 
 import "slices"
 
+// This file defines a configuration, and what a majority of it is (Raft §6).
+
 // Config is a cluster configuration: which servers vote, and which only learn.
 //
 // A simple configuration has one set of voters. A joint configuration has two,

@@ -9,6 +9,35 @@
 // A step that contradicts either is a [Breach]. If the trace shows too little to decide, the step is accepted and
 // counted as assumed. Unknown is never a breach.
 //
+// # Where to begin
+//
+// Read these five files first:
+//
+//  1. action.go: what a line says.
+//  2. server.go: what the machine knows of a server.
+//  3. machine.go: the stages that each line goes through.
+//  4. election_vote.go: the guards on a vote. All other guards have the same form.
+//  5. log.go: how a log that is only partly known is stored.
+//
+// The first word of a file's name is its topic:
+//
+//	election   terms, candidates and votes (Raft §5.1, §5.2)
+//	log        replication (§5.3)
+//	commit     the commit index, applying and reads (§5.4, §8)
+//	config     changes of the membership (§6)
+//	snapshot   snapshots and compaction (§7)
+//	restart    stable storage and crashes (Figure 2)
+//
+//	infer      what is only inferred, because the trace has no line for it
+//	states     recordings that show a whole state after each step
+//
+//	action, group, profile   the input
+//	machine, server          the main loop and its state
+//	rule, rules              the ids and texts of the guards
+//	book, breach             the output
+//
+// # Conventions
+//
 // The package does no I/O, starts no goroutine, reads no clock and imports only the standard library. Files and
 // formats belong to package ingest and the adapters.
 //

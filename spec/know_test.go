@@ -41,9 +41,9 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 		before := tip
 		tip = r.extend(tip, e.Term)
 		r.watchRun(tip.Run, before)
-		r.tellsKind(&e)
+		r.noteEntryKind(&e)
 		if e.Kind == Configuration {
-			r.brings(tip, e.Config, v.ID)
+			r.noteConfigEntry(tip, e.Config, v.ID)
 			if e.Term == v.CurrentTerm && v.Role == Leader {
 				s.lastConfigEntry = configEntry{tip, e.Config, by.Ref, v.ID, 0}
 			}

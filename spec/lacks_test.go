@@ -11,10 +11,10 @@ func (m *Book) Lacks(id ID, truth *State) string {
 	if s.roles != only(Leader) {
 		s.roles |= only(Follower) | only(PreCandidate)
 	}
-	r.since(s)
+	r.widenByUnloggedSteps(s)
 	r.mayEnter(s)
 	if s.roles.has(Leader) {
-		r.count(s)
+		r.countAcknowledgements(s)
 	}
 	later := truth.CurrentTerm != s.term.Lo.N
 	switch {
@@ -27,7 +27,7 @@ func (m *Book) Lacks(id ID, truth *State) string {
 	case !s.commit.has(truth.CommitIndex):
 		return sprintf("commit index %d, not within %d and %d", truth.CommitIndex, s.commit.Lo.N, s.commit.Hi.N)
 	}
-	logs := r.late(s)
+	logs := r.logsAfterPending(s)
 	if logs.any {
 		return ""
 	}

@@ -1,5 +1,7 @@
 package spec
 
+// This file lists the ways in which a correct implementation may differ from the paper.
+
 // Profile says where an implementation differs from the letter of the paper. An adapter chooses one; the machine never
 // asks which adapter it was. The zero Profile is Raft as the paper has it.
 //

@@ -2,6 +2,8 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/ruletopic"
 
+// This file defines a rule, and the kinds of facts that a trace must show for it to be checked.
+
 // Facts is a set of kinds of facts. An adapter declares which ones its logs show, and a rule declares which ones it
 // needs. If one is missing, the rule is "not checkable".
 type Facts uint32

@@ -1,5 +1,7 @@
 package spec
 
+// This file lists the guards of Raft, and counts how often each was decided. The rules_ files have their texts.
+
 // Rules are the rules of this package, the guards of the machine, in the order
 // in which they were added. The safety invariants are in package invariants.
 var Rules = Number(

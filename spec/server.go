@@ -1,5 +1,8 @@
 package spec
 
+// This file defines what the machine knows of one server. The first fields are the variables of Raft's Figure 2. The others say
+// what it may have received, and which lines showed what.
+
 // server holds the possible values of one server's variables. A line narrows them to what it shows. A message, or a
 // stretch where lines may be missing, widens them. [Machine.Validate] says how the fields relate.
 type server struct {

@@ -1,6 +1,7 @@
 package spec
 
-// Snapshots and compaction: Raft §7 and Figure 13.
+// This file checks taking and installing snapshots, and compacting the log (Raft §7, Figure 13). A snapshot holds only committed
+// entries, and installing one loses nothing that is committed or applied.
 
 // snapshot is what is known of the snapshots of one server.
 type snapshot struct {
@@ -90,7 +91,7 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	m.installsWhole(s, r, a, index)
 	t := m.saw(index, term)
 	if t.Run == 0 && r.Type != NoMessage {
-		t = m.branch(r.Term, index)
+		t = m.leaderLog(r.Term, index)
 	}
 	m.restore(s, t)
 	s.commit.upTo(index, m.by)
@@ -256,7 +257,7 @@ func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
 		b.Allowed = sprintf("a log that begins at %d or earlier", taken+1)
 		m.finish(b, sprintf("has a log that begins at %d", first), FieldEntryIndex, FieldSnapshotIndex)
 	}
-	m.keptUnder(s, first)
+	m.discardsOldLog(s, first)
 }
 
 // hasNoSnapshot reports whether s has started without a snapshot, and has neither taken nor received one since.
@@ -269,9 +270,9 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 	return sn.noneOfItsOwn && noneWasShown && noneHasArrived
 }
 
-// keptUnder checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
+// discardsOldLog checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
 // first index.
-func (m *Machine) keptUnder(s *server, first uint64) {
+func (m *Machine) discardsOldLog(s *server, first uint64) {
 	in := &s.snapshot
 	if in.over.Index == 0 || in.judged || first == 0 {
 		return

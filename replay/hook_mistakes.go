@@ -1,0 +1,56 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file adds to a finding the mistakes of a recorder that would explain it. The hook is the user's code that writes each
+// state. If it only samples the states, or goes on recording an instance that the test has killed, that looks like a fault of the
+// Raft.
+
+// nearRestart is for how many steps of a server after its restart a killed instance is suspected. Such a one soon notices its end.
+const nearRestart = 6
+
+// countSinceRestart counts the steps of a server since its last restart, up to nearRestart.
+func (t *trial) countSinceRestart(a *spec.Action) {
+	switch left, isNear := t.suspected[a.Server]; {
+	case a.Kind == spec.Restart && t.first.State(a.Server).CurrentTerm > 0:
+		if t.suspected == nil {
+			t.suspected = make(map[spec.ID]int)
+		}
+		t.suspected[a.Server] = nearRestart
+	case left > 1:
+		t.suspected[a.Server]--
+	case isNear:
+		delete(t.suspected, a.Server)
+	}
+}
+
+// blameHook begins the help of a finding with the mistakes of the hook that would explain it.
+func (t *trial) blameHook(f *Finding) {
+	var causes []string
+	if _, isNear := t.suspected[f.Server]; isNear && !slices.Contains(ofAllInstances, f.Rule) {
+		causes = append(causes, fmt.Sprintf("if a killed instance of %s was still recorded, stop that when the test kills it", t.group.NameOf(f.Server)))
+	}
+	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
+		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
+	}
+	if f.strength == ifComplete {
+		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
+	}
+	if countsVoters := f.Rule == spec.ElectionQuorum || f.Rule == spec.CommitQuorum; countsVoters && t.shown.claims&spec.HasConfig == 0 {
+		causes = append(causes, `if the voters change, add "config" to each state`)
+	}
+	if causes == nil {
+		return
+	}
+	otherwise := "the server is at fault"
+	if f.Help != "" {
+		otherwise = f.Help
+	}
+	f.Help = strings.Join(causes, "; ") + ". Otherwise " + otherwise
+}

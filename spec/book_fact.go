@@ -1,0 +1,51 @@
+package spec
+
+// This file defines the facts that the machine passes to package invariants, such as "a leads term 5".
+
+// FactKind is the kind of a [Fact].
+type FactKind uint8
+
+// What can become a fact.
+const (
+	Elected    FactKind = iota // Server leads Term; Tip is its log when it was elected, if Known
+	Voted                      // Server's vote in Term went to Peer, and cannot be taken back
+	Persisted                  // Server handed its Term and its vote for Peer to stable storage
+	TermMoved                  // Server's currentTerm went from Old to Term, in one incarnation or across a restart
+	LogMoved                   // the log of Server, leader of Term, went from OldTip to Tip
+	Diverged                   // a new piece of lineage contradicts an older one, at Index and Term
+	Content                    // this line and an older one of Peer show different contents for the entry at Tip
+	Committed                  // Server has committed everything up to Tip, in Term
+	Applied                    // Server applied the entry at Tip; Hash of its contents if Known
+	Incarnated                 // Server restarted; if Known, as a new server that reuses the name
+	Sent                       // Server, as leader of Term, offers the entry at Tip to others
+	Disowned                   // Server shows that it never held the entry at Tip, which it has acknowledged in Term
+	StateShown                 // the state machine of Server, after applying up to Index, hashes to Hash
+	NumFacts
+)
+
+// Fact is something that stays true forever. The invariants check that each new fact agrees with the old ones,
+// regardless of the order of lines.
+type Fact struct {
+	Kind    FactKind
+	Server  ID
+	Peer    ID
+	Known   bool   // Elected: Tip is known; Applied: Hash is known
+	Leader  bool   // Committed: by the leader itself
+	Final   bool   // Committed: handed to the application
+	Early   bool   // Voted: the voter's own lines may not have come that far; Incarnated: that goes for all its votes so far
+	Quorum  Truth  // Committed by the leader: whether a quorum held it then, see [Book.Counted]
+	Term    uint64 // Any if unknown, which puts no demand on later leaders
+	Old     uint64
+	Tip     Tip
+	OldTip  Tip
+	Index   uint64
+	Hash    uint64
+	Ref     Ref // the line that made it a fact
+	Earlier Ref // Content: the older line; Diverged: where the logs diverged; Elected: Peer's line about the log; 0 for the current one
+}
+
+// AddFact records what became a fact with the current action.
+func (m *Book) AddFact(f *Fact) {
+	f.Ref = m.ref
+	m.Facts = append(m.Facts, *f)
+}

@@ -1,0 +1,233 @@
+package spec
+
+// This file checks what a server does with committed entries: it applies them once and in order, and then answers its clients
+// (Raft §5.3, §8).
+
+// mayBeCommitted reports whether the commit index of s has reached n. It may have advanced since a line last showed
+// it.
+func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
+	a := m.action
+	stepMayCommit := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot)
+	switch {
+	case n <= s.commit.Lo.N:
+		return Holds
+	case a.Before.Has&HasCommit != 0 && !stepMayCommit, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
+		return Fails // this very line shows it
+	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
+	case n <= s.commit.Hi.N, m.mayHaveUnseenRequest(s), s.roles.has(Leader) && m.mayCount(s, n) != Fails:
+		return Unknown
+	}
+	return Fails
+}
+
+// restsOnCommit checks a step that requires s to have committed everything up to n.
+func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
+	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
+	switch {
+	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.outlivedCommit(s, n):
+		m.decide(rule, Unknown)
+		m.commitsSameEntry(s, n)
+	case m.mayBeCommitted(s, n) == Fails:
+		m.commitUnexplained(s, n, rule)
+	default:
+		m.commitsAtLeast(s, n, rule)
+	}
+}
+
+// committedBeforeRestart reports whether s may have committed n before its last restart, and not again since. A restart
+// may reset the commit index to 0, while the state machine or the snapshot still has entry n.
+func (s *server) committedBeforeRestart(n uint64) bool {
+	if n <= s.commit.Lo.N || s.commitBeforeRestart == Any {
+		return false
+	}
+	mayBeApplied := n <= s.applied.Lo.N || s.applied.open()
+	return n <= s.commitBeforeRestart && mayBeApplied
+}
+
+// apply replays the application of an entry to the state machine.
+func (m *Machine) apply(s *server, a *Action) {
+	if a.Index == 0 {
+		return
+	}
+	m.restsOnCommit(s, a.Index, ApplyCommitted)
+	m.inOrder(s, a.Index)
+	// Find out which entry this is, so that it can be compared with what others apply at that index. Use the term on the
+	// line, or else the server's log.
+	t := Tip{Index: a.Index}
+	if a.Term != 0 {
+		if l, one := s.logs.one(); !one || a.Index <= l.End || l.Led != 0 {
+			m.claimEntryTerm(s, a.Index, a.Term, ApplyOwnLog)
+		}
+		t.Run = m.Lineage.Find(a.Term)
+	} else if l, one := s.logs.one(); one {
+		t, _ = m.Lineage.At(l.Base, a.Index)
+	}
+	f := Fact{Kind: Applied, Server: s.id, Tip: t, Index: a.Index, Term: a.Term}
+	if len(a.Entries) > 0 && a.Entries[0].HasHash {
+		f.Known = true
+		f.Hash = a.Entries[0].Hash
+		if !a.HashedApart {
+			m.appliesLogged(s, t, f.Hash)
+		}
+	}
+	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet {
+		m.appliesKind(s, t, &a.Entries[0])
+	}
+	m.AddFact(&f)
+	if a.HasHash {
+		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
+	}
+	s.applied = exactly(a.Index, m.by)
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
+}
+
+// appliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety
+// compares each later application with the first.
+func (m *Machine) appliesLogged(s *server, t Tip, hash uint64) {
+	logged := m.contents.at(t)
+	if logged == nil || !logged.fresh {
+		return
+	}
+	logged.fresh = false
+	if b := m.breaks(ApplyOwnLog, s, Is(logged.hash == hash)); b != nil {
+		b.Message = sprintf("server %s applied entry %s with other contents than that entry has in the log", m.Name(s.id), m.TipText(t))
+		m.Because(b, logged.ref, logged.by, "shows the contents of "+m.TipText(t))
+		b.Allowed = "applying the entry as it was logged"
+		b.Help = "if Apply hashes only a part of the entry, hash the same part on every line"
+		m.finish(b, sprintf("applies %d", t.Index), FieldEntryIndex, FieldEntryHash)
+	}
+}
+
+// appliesKind checks that the entry t is applied as a configuration only if it is one in the logs, and with the same voters.
+func (m *Machine) appliesKind(s *server, t Tip, e *Entry) {
+	if m.Group.Profile.ConfigOnApply && e.Kind != Configuration { // the state machine may turn a change down
+		return
+	}
+	m.keepsKind(s, e, t)
+}
+
+// inOrder checks that an entry is the next one to apply.
+func (m *Machine) inOrder(s *server, n uint64) {
+	if m.Group.Profile.AppliesCommandsOnly && m.skipsCommand(s, n-1, ApplyInOrder, "applies entry %d") {
+		return
+	}
+	// After entry 7 comes 8. If only commands are shown, 9 is fine too: 8 may have been a no-op.
+	truth := Is(n > s.applied.Lo.N && (n <= s.applied.Hi.N+1 || m.Group.Profile.AppliesCommandsOnly))
+	// A snapshot skips entries. Only a trace that shows snapshots or receipts rules one out.
+	if s.applied.open() || n > s.applied.Hi.N+1 && m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 {
+		truth = Unknown
+	}
+	if b := m.breaks(ApplyInOrder, s, truth); b != nil {
+		b.Message = sprintf("server %s applied entry %d; it had applied everything up to %d, and entries are applied once and in order", m.Name(s.id), n, s.applied.Lo.N)
+		b.Allowed = sprintf("applying entry %d", s.applied.Lo.N+1)
+		m.finish(b, sprintf("applies %d", n), FieldEntryIndex, FieldApplied)
+	}
+}
+
+// mayHaveLoadedSnapshot reports whether a leader's snapshot up to n would explain a state. Many programs leave their commit index as
+// it was when they load one.
+func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
+	if c := &m.action.After; m.ofState && c.Has&HasSnapshot != 0 {
+		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun())
+	}
+	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
+}
+
+// claimApplied checks the claim that s has applied everything up to n.
+func (m *Machine) claimApplied(s *server, n uint64) {
+	m.keepsApplied(s, n, ApplyInOrder, "shows lastApplied")
+	switch {
+	case n <= s.commit.Lo.N:
+	case m.outlivedCommit(s, n):
+		s.commitBeforeRestart = n
+		m.decide(ApplyCommitted, Unknown)
+	case m.mayHaveLoadedSnapshot(s, n):
+		m.decide(ApplyCommitted, Unknown)
+	default:
+		m.restsOnCommit(s, n, ApplyCommitted)
+	}
+	s.applied.set(n, m.by)
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
+}
+
+// outlivedCommit reports whether a restart without a line may have left the commit index of s below n, where
+// its state machine or its snapshot ends. These may be on disk while the commit index is not.
+func (m *Machine) outlivedCommit(s *server, n uint64) bool {
+	if m.action.Kind == Apply || n <= s.commit.Lo.N {
+		return false
+	}
+	anyStateOnDisk := s.applied.open() && s.commitBeforeRestart == Any
+	return anyStateOnDisk || !m.believes(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
+}
+
+// keepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
+func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, what string) {
+	if b := m.breaks(rule, s, s.applied.keeps(n)); b != nil {
+		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), what, n, s.applied.Lo.N)
+		b.Allowed = sprintf("%d or more, until a restart", s.applied.Lo.N)
+		m.finish(b, sprintf("%s %d", what, n), FieldApplied, FieldSnapshotIndex)
+	}
+}
+
+// repliesToClient replays a success reply to a client.
+func (m *Machine) repliesToClient(s *server, a *Action) {
+	if a.Index == 0 {
+		return
+	}
+	if a.Flags&Tentative != 0 {
+		m.repliesBeforeCommit(s, a.Index)
+		return
+	}
+	m.restsOnCommit(s, a.Index, AckImpliesCommitted)
+	m.reads.acknowledged.raise(a.Index, m.by)
+	if a.Term != 0 {
+		t := Tip{a.Index, m.Lineage.Find(a.Term)}
+		r := m.Lineage.Run(t.Run)
+		unplaced := t.Run == 0 || r.Rooted && a.Index < r.Low // that term has no such entry for an invariant to compare
+		if l, one := s.logs.one(); unplaced && one && a.Index <= l.End {
+			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
+		}
+		if t.Run == 0 && !m.quiet { // this line is the first to show an entry of that term
+			t = m.saw(a.Index, a.Term)
+		}
+		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})
+	}
+}
+
+// repliesBeforeCommit checks a reply which promises only that s has an entry, as with Kafka's acks=1.
+func (m *Machine) repliesBeforeCommit(s *server, index uint64) {
+	if b := m.breaks(AckImpliesCommitted, s, m.mayReach(s, index).And(Unknown)); b != nil {
+		b.Message = sprintf("server %s told a client that it has entry %d; its log ends at %s", m.Name(s.id), index, m.logsText(&s.logs))
+		b.Allowed = "appending the entry first"
+		m.finish(b, sprintf("acknowledges %d to a client", index), FieldEntryIndex, FieldLastIndex)
+	}
+}
+
+// afterOwnCommit checks a step that a leader may take only after it has committed an entry of its own term. Until
+// then its commit index may be stale.
+func (m *Machine) afterOwnCommit(s *server, rule *Rule, what string) {
+	truth := Unknown
+	first := m.firstOwn(s)
+	if s.leads() && s.term.exact() && first != 0 {
+		truth = m.mayBeCommitted(s, first)
+		if truth == Unknown && s.commitLeftOpen() && m.mayCount(s, first) == Fails {
+			truth = Fails
+		}
+	}
+	if b := m.breaks(rule, s, truth); b != nil {
+		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, what, s.commit.Lo.N)
+		b.Allowed = "waiting until the first entry of its own term is committed"
+		m.finish(b, what, FieldAction, FieldRole, FieldTerm, FieldCommit)
+	}
+}
+
+// commitLeftOpen reports whether the commit index of s has no limit only because an earlier leader's request had no
+// leaderCommit. That request cannot have committed an entry of the term of s.
+func (s *server) commitLeftOpen() bool {
+	by := s.commit.Hi.By
+	byRequest := by.message() == AppendEntriesRequest || by.message() == HeartbeatRequest
+	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.commitLimitTerm < s.term.Lo.N
+	sameVoters := s.configSince.Ref < by.Ref
+	openedByThat := s.commit.open() && byRequest && ofEarlierLeader
+	return openedByThat && sameVoters && !s.anyRequest
+}

@@ -1,0 +1,67 @@
+package spec
+
+// This file decides whether a commit index may decrease. In raft.tla a follower copies it from each request, so a delayed request
+// with leaderCommit 3 takes it from 5 back to 3. Only a trace with [Profile.CommitMayFall] may do that.
+
+// fall says how far late messages may lower a commit index; see [Profile.CommitMayFall].
+//
+// What was committed stays committed, so server.commit keeps the highest index that a line has shown.
+type fall struct {
+	floor      uint64 // the lowest commit index that the server may show
+	unanswered int    // requests that it has received, and may still act on
+	lateAnswer uint64 // the last term in which it received a lower acknowledgement after a higher one; 0 if there is none
+}
+
+// receives notes a request that sets the commit index to n.
+func (f *fall) receives(n uint64) {
+	f.floor = min(f.floor, n)
+	f.unanswered++
+}
+
+// leastCommit returns the lowest commit index that a request may set: 0 if the line hides a value that decides it.
+func leastCommit(msg *Message) uint64 {
+	switch {
+	case msg.Type == HeartbeatRequest && msg.Has&MsgCommit == 0:
+		return Any
+	case msg.Type == HeartbeatRequest:
+		return msg.Commit
+	}
+	return min(msg.Commit, msg.LogIndex+msg.Entries)
+}
+
+// answers notes the answer to a request. after is the state on its line.
+func (f *fall) answers(after *State) {
+	f.unanswered = max(f.unanswered-1, 0)
+	if after.Has&HasCommit != 0 {
+		f.shows(after.CommitIndex)
+	}
+}
+
+// shows notes a commit index. Only a request that is still unanswered can lower it.
+func (f *fall) shows(n uint64) {
+	if f.unanswered == 0 {
+		f.floor = n
+	}
+}
+
+// mayFallTo reports whether a late message may have lowered the commit index of s to n.
+func (m *Machine) mayFallTo(s *server, n uint64) bool {
+	actsAsLeader := s.leads() || m.commitsAsLeader(s)
+	countsOnce := m.impliesMessages() && !s.answeredLate() && actsAsLeader
+	if !m.Group.Profile.CommitMayFall || countsOnce {
+		return false
+	}
+	countedAgain := m.mayCountAgain(s) && n >= max(m.firstOwn(s), 1) // a count always ends at an entry of its own term
+	return n >= s.commitFall.floor || s.anyRequest || countedAgain
+}
+
+// mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
+func (m *Machine) mayCountAgain(s *server) bool {
+	mayHaveLateAnswer := s.answeredLate() || s.anyAnswer
+	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && mayHaveLateAnswer
+}
+
+// answeredLate reports whether a late answer may have lowered a matchIndex of s.
+func (s *server) answeredLate() bool {
+	return s.commitFall.lateAnswer != 0 && s.commitFall.lateAnswer >= s.term.Lo.N
+}

@@ -1,0 +1,129 @@
+package spec
+
+// This file computes how far a leader may commit, from the matchIndex of each follower (raft.tla AdvanceCommitIndex, Raft §5.4.2).
+
+// holders returns the servers that may have acknowledged an index.
+func (a *answers) holders(index uint64) (set Set) {
+	for id := range a.match {
+		if a.match[id].Hi.N >= index {
+			set.Add(ID(id))
+		}
+	}
+	return set
+}
+
+// mayCount reports whether leader s may commit n. A majority must hold both n and an entry of the leader's term.
+func (m *Machine) mayCount(s *server, n uint64) Truth {
+	first := m.firstOwn(s)
+	if l, one := s.logs.one(); one && l.End < first && s.logShownAt == m.ref {
+		return Fails // it has no entry of its own term yet
+	}
+	if s.anyAnswer {
+		return Unknown
+	}
+	if e := m.changeWithoutQuorum(s, s.holders); e != nil && e.tip.Index <= n {
+		return Fails
+	}
+	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
+	return m.isQuorum(s, s.holders(max(n, first)), n)
+}
+
+// isQuorum reports whether the copies of some servers are enough for leader s to commit n.
+func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
+	if truth := m.inForce(s, func(c *Config) bool { return c.Quorum(held) }); truth != Fails {
+		return truth
+	}
+	if c, until := m.formerVoters(s); c != nil && n <= until && c.Quorum(held) {
+		return Holds
+	}
+	return Fails
+}
+
+// formerVoters returns the configuration before the last change of leader s, and the index of that change. It returns nil unless
+// they may still commit; see [Profile.CountsByFormerConfig]. A commit counts an entry of the leader's term, and that
+// entry must not come after the change.
+func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
+	change := &s.lastConfigEntry
+	if !m.Group.Profile.CountsByFormerConfig || change.tip.Index < m.firstOwn(s) {
+		return nil, 0
+	}
+	term, isKnown := m.Lineage.Term(change.tip)
+	if isKnown && term < s.term.Lo.N || m.mayHold(s, change.tip) == Fails {
+		return nil, 0
+	}
+	return m.Group.ConfigOf(change.before), change.tip.Index
+}
+
+// firstOwn is the index of the first entry of the current term of s; 0 if it is not known.
+func (m *Machine) firstOwn(s *server) uint64 {
+	if r := m.Lineage.Run(m.Lineage.Find(s.term.Lo.N)); r.Rooted {
+		return r.Low
+	}
+	return 0
+}
+
+// countAcknowledgements raises the upper bound of the commit index to what s may have committed as leader. Call it when s leaves its
+// term or steps down.
+func (m *Machine) countAcknowledgements(s *server) {
+	if !s.roles.has(Leader) {
+		return
+	}
+	if m.mayCountAgain(s) {
+		s.commitFall.floor = min(s.commitFall.floor, max(m.firstOwn(s), 1))
+	}
+	s.mayEndLeadership()
+	limit := Any
+	if e := m.changeWithoutQuorum(s, s.holders); e != nil {
+		limit = e.tip.Index - 1
+	}
+	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
+	countBy := func(c *Config) bool {
+		m.countBy(s, c, min(limit, m.lastOneBehind(s, c)))
+		return false
+	}
+	if s.anyAnswer || m.inForce(s, countBy) != Fails {
+		s.mayHaveCounted(Any, m.by)
+		s.othersHold(Any)
+	}
+	if c, until := m.formerVoters(s); c != nil {
+		m.countBy(s, c, until)
+	}
+}
+
+// countBy is AdvanceCommitIndex for one configuration, capped at upTo. It finds the highest index of the leader's
+// term that a majority of each voter set holds.
+func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
+	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstOwn(s) {
+		s.mayHaveCounted(min(agreed.N, upTo), agreed.By)
+		s.othersHold(s.agreedIn(c, s.id).N)
+	}
+}
+
+// agreedIn is [server.agreed] for a configuration. In a joint one, the set that lags most decides.
+func (s *server) agreedIn(c *Config, without ID) Bound {
+	agreed := Bound{N: Any}
+	for q := range c.Quorums {
+		if k := s.agreed(&c.Quorums[q], without); k.N < agreed.N {
+			agreed = k
+		}
+	}
+	return agreed
+}
+
+// agreed is the highest index that a majority of a set of voters may hold, and the line
+// that shows it. The copy of the server without does not count.
+func (s *server) agreed(voters *Set, without ID) (best Bound) {
+	// Try each voter's index. For 9, 7 and 4, the highest that two of the three hold is 7.
+	for id := range s.match {
+		k := s.match[id].Hi
+		if k.N <= best.N || !voters.Has(ID(id)) {
+			continue
+		}
+		held := s.holders(k.N)
+		held.Remove(without)
+		if 2*voters.Both(held) > voters.Len() {
+			best = k
+		}
+	}
+	return best
+}

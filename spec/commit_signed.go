@@ -1,0 +1,36 @@
+package spec
+
+// This file has the guards for CCF, a Raft whose leader appends signatures to its log. There a commit must end at a signature, and
+// a candidate offers its log only up to the last one. See [Profile.SignedCommits].
+
+// showsCommittable reports whether the current line shows the last entry that may end a commit.
+func (m *Machine) showsCommittable() bool {
+	return m.action.shows(HasCommittable)
+}
+
+// commitsSigned checks that a leader commits up to a signature. If the line does not show the last one, only an index
+// between two known signatures can be rejected.
+func (m *Machine) commitsSigned(s *server, n uint64) {
+	betweenSignatures := n > s.committableIndex && n < s.nextSignatureIndex
+	if !s.leads() || !m.showsCommittable() && !betweenSignatures {
+		return
+	}
+	if b := m.breaks(SignedCommit, s, Is(n <= s.committableIndex)); b != nil {
+		b.Message = sprintf("leader %s committed %d; the last signature up to there is at %d", m.Name(s.id), n, s.committableIndex)
+		b.Allowed = sprintf("a commit index of at most %d", s.committableIndex)
+		m.finish(b, sprintf("commits %d", n), FieldCommit, FieldLastIndex)
+	}
+}
+
+// offersSigned checks that a candidate asks for votes with the last signature of its log.
+func (m *Machine) offersSigned(s *server, msg *Message) {
+	if m.showsCommittable() && msg.LogIndex != s.committableIndex {
+		if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
+			b.Message = sprintf("server %s asked for votes with the signature at %d; the last one in its log is at %d", m.Name(s.id), msg.LogIndex, s.committableIndex)
+			b.Allowed = sprintf("a request with %d", s.committableIndex)
+			m.finish(b, "asks for a vote", FieldMessageIndex, FieldLastIndex)
+		}
+	} else if msg.LogIndex > 0 {
+		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	}
+}

@@ -1,0 +1,188 @@
+package spec
+
+import "slices"
+
+// This file tracks which configuration each server uses, and checks that it changes by one voter or through a joint configuration
+// (Raft §6, thesis §4). s.configs[0] is the one before the current line, and s.configs[1] the one on it.
+
+// claimConfig checks the configuration that a line shows to be in force, and reports whether it has changed.
+func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
+	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
+	if l, one := s.logs.one(); !m.Group.Profile.ConfigOnApply && one && l.End != Any {
+		end, _ := m.Lineage.At(l.Base, l.End)
+		s.configIndex = end.Index
+		s.configRun = end.Run
+	}
+	changed = s.configs[1] != c.Config
+	if changed {
+		m.followsByStep(s, m.Group.ConfigOf(s.configs[1]), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
+		showsEachChange := !m.ofState || s.leads() // the state of a follower may skip some
+		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
+			m.assumes("joint-given-up")
+		}
+		m.leavesConfig(s)
+	}
+	s.configs[1] = c.Config
+	s.configAppliedAt = 0
+	s.configAt = m.ref
+	k := m.trail(c.Config)
+	k.shown, k.used = m.ref, true
+	return changed
+}
+
+// configWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
+// implementation waits until it is applied.
+func (m *Machine) configWritten(s *server, e *Entry) {
+	k := m.trail(e.Config)
+	if !k.known && e.Index != 0 {
+		k.known = true
+		if inForceBefore := k.shown != 0 && !m.Group.Profile.ConfigOnApply; !inForceBefore {
+			k.index = e.Index
+		}
+	}
+	k.shown = m.ref
+	if m.Group.Profile.ConfigOnApply || e.Config == 0 && m.action.shows(HasConfig) {
+		return
+	}
+	if e.Config == 0 || m.action.Flags&Tentative != 0 { // the line hides the voters, or the entry may be dropped
+		s.configs[1] = 0
+		return
+	}
+	if was := s.configs[1]; was != e.Config {
+		if was != 0 && !m.sameVoters(was, e.Config) {
+			s.lastConfigEntry = configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id, was}
+		}
+		m.leavesConfig(s)
+	}
+	s.configs[1] = e.Config
+	s.configAt = m.ref
+	s.configIndex = max(e.Index, 1)
+	s.configRun = m.Lineage.Find(e.Term)
+}
+
+// leavesConfig records that this line replaces the configuration of s.
+func (m *Machine) leavesConfig(s *server) {
+	if m.Group.Shows&ShowsCommit == 0 {
+		m.countAcknowledgements(s) // it may have committed with the old majority
+	}
+	if m.Group.Profile.UncheckedConfigs && s.configs[1] != 0 {
+		m.assumes("active-configurations")
+	}
+	s.configSince = m.by
+	s.configWas = s.configs[1]
+}
+
+// followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
+// theirs.
+func (m *Machine) followConfig(s *server) {
+	// The log decides only if configurations take effect when they are written, and this line shows none itself.
+	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.shows(HasConfig) {
+		return
+	}
+	e, has := m.latestConfigEntry(s)
+	kept := m.mayHold(s, Tip{s.configIndex, s.configRun})
+	stillThere := kept == Holds || kept == Unknown && s.configRun == 0
+	switch {
+	case stillThere && e.tip.Index <= s.configIndex: // nothing newer is in the log
+	case has == Holds:
+		s.configs[1] = e.config
+		s.configIndex = e.tip.Index
+		s.configRun = e.tip.Run
+		s.configSince = Mark{e.ref, deedOf(&Action{Server: e.by})}
+	default:
+		s.configs[1] = 0
+		s.configIndex = 0
+	}
+}
+
+// followsByStep checks that a configuration of s follows an old one by one voter, or through a
+// joint one. sure is false if there may have been others between them.
+func (m *Machine) followsByStep(s *server, old, next *Config, sure bool) {
+	if old == nil || next == nil || m.Group.Profile.UncheckedConfigs {
+		return
+	}
+	if b := m.breaks(SingleStepOrJoint, s, singleStep(old, next).unless(!sure)); b != nil {
+		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration", m.Name(s.id), m.configText(old), m.configText(next))
+		m.because(b, s.configSince, "configuration "+m.configText(old))
+		b.Allowed = sprintf("one voter more or less than %s, or a joint configuration with it", m.configText(old))
+		m.finish(b, "shows configuration "+m.configText(next), FieldConfig)
+	}
+}
+
+// mayHavePassed reports whether s may have had other configurations between the known one and the one in c. That is
+// possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
+func (m *Machine) mayHavePassed(s *server, c *State) bool {
+	switch {
+	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly():
+		return true
+	case m.Group.Profile.ConfigOnApply:
+		return m.ofState // otherwise each has a line when it is applied
+	}
+	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
+}
+
+// oneAtATime checks that an earlier change is committed.
+func (m *Machine) oneAtATime(s *server, e *configEntry) {
+	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
+		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), s.commit.Lo.N)
+		m.Because(b, e.ref, s.id, "appends configuration "+m.configText(m.Group.ConfigOf(e.config)))
+		b.Allowed = sprintf("waiting until %d is committed", e.tip.Index)
+		m.finish(b, "proposes a configuration", FieldAction, FieldCommit, FieldConfig)
+	}
+}
+
+// becauseConfig adds the line that changed the configuration of s, if few was a quorum before that change.
+func (m *Machine) becauseConfig(b *Breach, s *server, few Set) {
+	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(few) {
+		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.configs[1])))
+	}
+}
+
+// singleStep reports whether a configuration may follow another directly: a majority of one always overlaps a majority
+// of the other.
+func singleStep(old, next *Config) Truth {
+	if len(old.Quorums) == 0 || len(next.Quorums) == 0 {
+		return Unknown
+	}
+	if old.Joint() || next.Joint() { // entering or leaving a joint configuration keeps one of the sets
+		return Is(slices.ContainsFunc(old.Quorums, next.has))
+	}
+	// Count the voters that leave or join. {1 2 3} to {1 2 4} is two changes.
+	a, b := old.Quorums[0], next.Quorums[0]
+	return Is(a.Len()+b.Len()-2*a.Both(b) <= 1)
+}
+
+// inForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may
+// be missing and this line shows none, it also tests those shown anywhere since. It returns Holds if one passes, and
+// Unknown if the configuration is not known.
+func (m *Machine) inForce(s *server, is func(*Config) bool) Truth {
+	for i, id := range s.configs {
+		if i == 1 && id == s.configs[0] {
+			break
+		}
+		c := m.Group.ConfigOf(id)
+		if c == nil || len(c.Quorums) == 0 {
+			return Unknown
+		}
+		if is(c) {
+			return Holds
+		}
+	}
+	if m.reading != NothingMissing && !m.showsOwnConfig() {
+		for id := range m.configs {
+			if id > 0 && m.configs[id].shown > m.configuredAt && is(m.Group.ConfigOf(ConfigID(id))) {
+				return Holds
+			}
+		}
+	}
+	return Fails
+}
+
+// showsOwnConfig reports whether the line shows the configuration used for its own step. Earlier steps may have used
+// another.
+func (m *Machine) showsOwnConfig() bool {
+	a := m.action
+	beforeStep := m.between && a.Before.Has&HasConfig != 0
+	atElection := a.Kind == BecomeLeader && a.After.Has&HasConfig != 0
+	return beforeStep || atElection
+}

@@ -1,0 +1,277 @@
+package spec
+
+import "slices"
+
+// This file checks that the configuration which a server uses comes from an entry in its log (Raft §6). [Machine.configHasCause]
+// is the entry point.
+//
+// A trace rarely shows the kind of every entry. So a log has an opaque prefix, which may hide configurations, and a rest in which
+// all are known. The server's base configuration stands for that prefix, and counts until a known entry replaces it.
+
+// founding is the base configuration of a server: the one before the entries whose kinds are known.
+type founding struct {
+	tip    Tip      // the last entry before those; index 0 if there is none
+	config ConfigID // 0 if it is not known
+	by     Mark
+}
+
+// watchRun notes that the trace shows the term of a new leader from its beginning. log is the log of that leader.
+func (m *Machine) watchRun(id RunID, log Tip) {
+	if r := m.Lineage.Run(id); id != 0 && !r.watched {
+		r.untold = m.opaquePrefix(log)
+		r.told = log.Index
+		r.watched = true
+	}
+}
+
+// noteEntryKind notes that a line shows an entry. A configuration that it does not place in the log may be anywhere.
+func (m *Machine) noteEntryKind(e *Entry) {
+	id := m.Lineage.Find(e.Term)
+	placed := id != 0 && e.Index != 0 && m.action.Flags&Tentative == 0
+	if e.Kind == Configuration && (e.Config == 0 || !placed) {
+		m.everyChangeSeen = false
+		return
+	}
+	r := m.Lineage.Run(id)
+	switch {
+	case !placed || !r.watched || e.Index <= r.told:
+	case e.Kind != UnknownEntry && e.Index == r.told+1:
+		r.told = e.Index
+	case m.ofState: // a tail has left a gap
+		r.untold, r.told = e.Index-1, e.Index
+	case m.promisesChanges():
+		r.told = e.Index
+		r.byPromise = true
+	}
+}
+
+// promisesChanges reports whether an entry is no configuration unless a line says so. A header without a list of its own
+// makes that promise too, perhaps unawares. It does not promise receipts.
+func (m *Machine) promisesChanges() bool { return m.promisesProposedChanges() && !m.tracksProposals() }
+
+// promisesProposedChanges is that promise for all entries but one that leaves a joint configuration.
+func (m *Machine) promisesProposedChanges() bool {
+	return m.believes(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange
+}
+
+// opaquePrefix returns the highest index of a log that may hold a configuration which no line has shown; 0 if there is none.
+func (m *Machine) opaquePrefix(log Tip) uint64 {
+	if r := m.Lineage.Run(log.Run); r.watched && log.Index <= r.told {
+		return min(r.untold, log.Index)
+	}
+	return log.Index
+}
+
+// configHasCause checks the configuration that a line shows against the log of s.
+func (m *Machine) configHasCause(s *server, c *State) {
+	if m.Group.Profile.UncheckedConfigs || m.quiet || m.electorate.hasChanged() {
+		return
+	}
+	l, one := s.logs.one()
+	logIsShown := c.Has&HasLastIndex != 0 && one && l.whole()
+	// The fast path, for nearly every line of etcd's raft: no entry is known, and the configuration stays.
+	isUnchanged := logIsShown && s.founding.config == c.Config && s.configSince.Ref != m.ref
+	knowsNoEntry := len(m.changes) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
+	if isUnchanged && m.Group.Profile.ConfigOnApply && knowsNoEntry {
+		s.founding.tip, s.founding.by, s.unexplainedConfig = l.Base, m.by, Mark{}
+		m.reportConfig(s, Unknown, m.by)
+		return
+	}
+	truth := Unknown
+	switch {
+	case !logIsShown:
+		truth = m.lateLogsHaveConfig(s, c.Config)
+	case l.Least == 0:
+		truth = m.logHasConfig(s, l.Base, c.Config)
+	}
+	changed := s.configSince.Ref == m.ref && s.configWas != 0
+	startsEmpty := m.by.kind() == Restart && logIsShown && l.End == 0 // whoever starts it names its configuration
+	needsEntry := changed && !startsEmpty
+	if truth == Unknown && needsEntry && !m.hasEntryFor(c.Config) { // so the trace hides that entry
+		m.everyChangeSeen = false
+	}
+	s.unexplainedConfig = Mark{}
+	switch {
+	case truth == Unknown && logIsShown:
+		m.setBaseConfig(s, l.Base, m.by)
+	case truth == Unknown:
+		s.unexplainedConfig = m.by
+	}
+	// The storage may record a write before the server has looked at the entries, and a snapshot may not be loaded yet.
+	mayLag := m.action.Kind == Observe && m.action.Flags&(Persisting|Durable) != 0 || s.snapshot.loading
+	m.reportConfig(s, truth.unless(mayLag), m.by)
+}
+
+// lateLogsHaveConfig is [Machine.logHasConfig] for all logs that s may have by now.
+func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
+	logs := m.logsAfterPending(s)
+	return logs.is(func(l *Log) Truth {
+		if !l.whole() || l.Least != 0 || l.Led != 0 {
+			return Unknown
+		}
+		return m.logHasConfig(s, l.Base, c)
+	})
+}
+
+// settleConfig returns to a configuration that s showed while its log was open, now that a line shows the log. The log
+// may have moved on meanwhile, so any entry of any log explains the configuration.
+func (m *Machine) settleConfig(s *server) {
+	by, config := s.unexplainedConfig, s.configs[1]
+	l, one := s.logs.one()
+	if !one || !l.whole() {
+		return
+	}
+	s.unexplainedConfig = Mark{}
+	hasCause := m.hasEntryFor(config) || m.sameVoters(s.founding.config, config)
+	if config == 0 || hasCause || s.snapshot.loading { // a snapshot brings its own configuration
+		return
+	}
+	if s.founding.config == 0 && len(m.changes) == 0 && m.opaquePrefix(l.Base) == 0 {
+		m.setBaseConfig(s, l.Base, by)
+		return
+	}
+	m.reportConfig(s, m.logHasConfig(s, l.Base, config), by)
+}
+
+// hasEntryFor reports whether an entry of any log has the voters of a configuration.
+func (m *Machine) hasEntryFor(c ConfigID) bool {
+	return slices.ContainsFunc(m.changes, func(e configEntry) bool { return m.sameVoters(e.config, c) })
+}
+
+// setBaseConfig takes the configuration of s as that of the part of its log about which nothing is known, unless an entry after
+// that part is a configuration. A server that waits to be added may have none.
+func (m *Machine) setBaseConfig(s *server, log Tip, by Mark) {
+	opaque := m.opaquePrefix(log)
+	tip, known := m.Lineage.At(log, opaque)
+	entries, all := m.configsAfter(log, opaque)
+	c := m.Group.ConfigOf(s.configs[1])
+	hasVoters := c != nil && c.hasVoters()
+	prefixIsKnown := known || opaque == 0
+	noChangeFollows := all && len(entries) == 0
+	if hasVoters && prefixIsKnown && noChangeFollows {
+		s.founding = founding{tip, s.configs[1], by}
+	}
+}
+
+// configsAfter returns the configuration entries of a log after an index, the last one first. all is false if there may
+// be others.
+func (m *Machine) configsAfter(log Tip, index uint64) (entries []configEntry, all bool) {
+	_, all = m.lastConfigAfter(log, index, func(e *configEntry) bool {
+		entries = append(entries, *e)
+		return false
+	})
+	return entries, all
+}
+
+// lastConfigAfter searches the configuration entries of a log after an index, from the last one back. If it finds none that is
+// wanted, all says whether it has seen all of them.
+func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEntry) bool) (found *configEntry, all bool) {
+	for i := range m.changes {
+		e := &m.changes[i]
+		if e.tip.Index <= index {
+			return nil, true
+		}
+		isInLog := m.holds(&Log{Base: log, End: log.Index}, e.tip)
+		if isInLog == Unknown {
+			return nil, false
+		}
+		if isInLog == Holds && isWanted(e) {
+			return e, false
+		}
+	}
+	return nil, len(m.changes) < maxConfigEntries
+}
+
+// entryForConfig searches a log after an index for the entry that decides whether a server may use configuration c. That is the
+// last configuration entry, or any entry with c where configurations count once they are applied.
+func (m *Machine) entryForConfig(log Tip, index uint64, c ConfigID) (found *configEntry, all bool) {
+	return m.lastConfigAfter(log, index, func(e *configEntry) bool {
+		return !m.Group.Profile.ConfigOnApply || m.sameVoters(e.config, c)
+	})
+}
+
+// logHasConfig reports whether a log gives s a configuration.
+func (m *Machine) logHasConfig(s *server, log Tip, c ConfigID) Truth {
+	opaque := m.opaquePrefix(log)
+	entry, all := m.entryForConfig(log, opaque, c)
+	if entry != nil {
+		return Is(m.sameVoters(entry.config, c))
+	}
+	mayHideIt := m.Group.Profile.ConfigOnApply && opaque > 0 // an entry of unknown kind may hold an earlier configuration, which would still count
+	if !all || mayHideIt || !m.baseConfigCovers(s, log) {
+		return Unknown
+	}
+	return Is(m.sameVoters(s.founding.config, c)).Or(m.cameWithSnapshot(s, c))
+}
+
+// baseConfigCovers reports whether the base configuration of s stands for all entries of a log whose kinds are not known.
+func (m *Machine) baseConfigCovers(s *server, log Tip) bool {
+	return m.baseConfigCoversUpTo(s, log, m.opaquePrefix(log))
+}
+
+// baseConfigCoversUpTo is [Machine.baseConfigCovers] for the entries up to an index.
+func (m *Machine) baseConfigCoversUpTo(s *server, log Tip, index uint64) bool {
+	f := &s.founding
+	return f.config != 0 && f.tip.Index >= index && m.holds(&Log{Base: log, End: log.Index}, f.tip) == Holds
+}
+
+// cameWithSnapshot reports whether a snapshot has brought s the first configuration of another server.
+func (m *Machine) cameWithSnapshot(s *server, c ConfigID) Truth {
+	if !s.snapshot.mayHaveArrived() {
+		return Fails
+	}
+	hasIt := slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && m.sameVoters(o.founding.config, c) })
+	return Is(hasIt).unless(m.leader == Nil || m.server(m.leader).founding.config == 0)
+}
+
+// reportConfig decides whether the configuration of s has a cause. by is the line that showed it.
+func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
+	if truth != Fails && len(m.changes) == 0 && s.configWas == 0 {
+		return // members that never change give the rule nothing to check
+	}
+	b := m.breaks(configFromLog, s, truth)
+	if b == nil {
+		return
+	}
+	shown := "configuration " + m.configText(m.Group.ConfigOf(s.configs[1]))
+	m.because(b, by, shown)
+	if e, has := m.latestConfigEntry(s); has == Holds {
+		last := m.configText(m.Group.ConfigOf(e.config))
+		b.Message = sprintf("server %s uses %s; the last one in its log is %s, at %s", m.Name(s.id), shown, last, m.TipText(e.tip))
+		m.Because(b, e.ref, e.by, "shows the entry with configuration "+last)
+		b.Allowed = "configuration " + last
+		if !m.Group.Profile.ConfigOnApply {
+			b.Help = "if a configuration counts only once it is applied, set configOnApply in the profile"
+		}
+	} else {
+		first := m.configText(m.Group.ConfigOf(s.founding.config))
+		b.Message = sprintf("server %s uses %s; it had %s, and no entry in its log changes that", m.Name(s.id), shown, first)
+		m.because(b, s.founding.by, "configuration "+first)
+		b.Allowed = sprintf("configuration %s, until an entry brings another", first)
+	}
+	m.finish(b, "uses "+shown, FieldConfig, FieldLastIndex)
+	s.founding = founding{}
+}
+
+// keepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.
+func (m *Machine) keepsKind(s *server, e *Entry, t Tip) {
+	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
+	isChange := func(c configEntry) bool { return c.tip == t }
+	stateMayOmitVoters := m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))
+	if e.Kind == UnknownEntry || stateMayOmitVoters {
+		return
+	}
+	i := slices.IndexFunc(m.changes, isChange)
+	r := m.Lineage.Run(t.Run)
+	isNoKnownChange := i < 0 && len(m.changes) < maxConfigEntries // a full list may have dropped it
+	kindsWereShown := r.watched && !r.byPromise
+	isAmongShown := r.Low <= t.Index && t.Index <= r.told
+	wasShownAsCommand := isNoKnownChange && kindsWereShown && isAmongShown
+	switch {
+	case i >= 0 && e.Kind != Configuration, // it was shown as a configuration before
+		i >= 0 && e.Config != 0 && !m.sameVoters(m.changes[i].config, e.Config):
+		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.changes[i].by, Tip: t, Index: t.Index, Earlier: m.changes[i].ref})
+	case wasShownAsCommand && e.Kind == Configuration:
+		m.AddFact(&Fact{Kind: Content, Server: s.id, Tip: t, Index: t.Index})
+	}
+}

@@ -1,0 +1,80 @@
+package spec
+
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+)
+
+// This file sets the voters of a server if they come from no log entry: the user has declared them, or a step turns a voter into
+// an observer or back. It also checks that an observer neither campaigns nor votes.
+
+// Suffrage is a change of a server's right to vote that takes effect everywhere at once, without an entry in the log.
+// Models of KRaft have such steps.
+type Suffrage uint8
+
+// The changes. The zero value is none.
+const (
+	BecomesObserver Suffrage = iota + 1
+	BecomesVoter
+)
+
+// electorate is what such changes have made of [Group.Voters].
+type electorate struct {
+	now, before ConfigID // 0 until the first change, and if the voters are unknown
+	changedAt   Ref      // 0 until the first change
+}
+
+// hasChanged reports whether the voters no longer follow from the logs.
+func (e *electorate) hasChanged() bool { return e.changedAt != 0 }
+
+// followVoters gives s the voters that no log holds, and checks that an observer stays out of elections.
+func (m *Machine) followVoters(s *server, a *Action) {
+	if a.Suffrage != 0 {
+		m.changeSuffrage(s, a.Suffrage)
+	}
+	keepsShownConfig := !m.ofState && s.configAt != 0
+	switch e := &m.electorate; {
+	case m.logs(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its states show them
+	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change
+		s.configs = [2]ConfigID{e.before, e.now}
+	case e.now != 0:
+		s.configs = [2]ConfigID{e.now, e.now}
+	case m.logs(conventions.FixedVoters):
+		s.configs = [2]ConfigID{m.Group.Voters, m.Group.Voters}
+	case m.Group.Conventions.Denies(conventions.FixedVoters): // the lines do not show to which voters it has changed
+		s.configs = [2]ConfigID{}
+	}
+	if s.observerSince == 0 || m.reading != NothingMissing {
+		return
+	}
+	if !a.grantsVote() && a.Kind != Timeout && a.Kind != BecomeLeader {
+		return
+	}
+	if b := m.breaks(RoleGraph, s, Fails); b != nil {
+		b.Message = sprintf("server %s takes part in an election; it is an observer, and only voters campaign and vote", m.Name(s.id))
+		m.Because(b, s.observerSince, s.id, "becomes an observer")
+		b.Allowed = "BecomeVoter first"
+		m.finish(b, "takes part in an election", FieldAction, FieldMessageResult)
+	}
+}
+
+func (m *Machine) changeSuffrage(s *server, change Suffrage) {
+	s.observerSince = 0
+	if change == BecomesObserver {
+		s.observerSince = m.ref
+	}
+	m.electorate.changedAt = m.ref
+	m.assumes("instant-voters")
+	before := cmp.Or(m.electorate.now, m.Group.Voters)
+	c := m.Group.ConfigOf(before)
+	if c == nil || len(c.Quorums) != 1 {
+		return
+	}
+	voters := SetOf(c.Quorums[0].Members()...)
+	voters.Add(s.id)
+	if change == BecomesObserver {
+		voters.Remove(s.id)
+	}
+	m.electorate = electorate{now: m.Group.Config(Config{Quorums: []Set{voters}}), before: before, changedAt: m.ref}
+}

@@ -1,0 +1,114 @@
+package spec
+
+// This file is for libraries, such as etcd's, in which a configuration counts only once its entry is applied; see
+// [Profile.ConfigOnApply]. It checks that the entry is committed by then, and by a majority of the previous voters.
+
+// isJoint reports whether a configuration is known to be a joint one.
+func (m *Machine) isJoint(c ConfigID) bool { return m.Group.configs[c].Joint() }
+
+// givesUpJoint reports whether the next configuration takes s from a joint one back to the voters from before it.
+func (m *Machine) givesUpJoint(s *server, next ConfigID) bool {
+	return m.isJoint(s.configs[1]) && !m.sameVoters(s.configs[1], next) && m.sameVoters(s.configWas, next)
+}
+
+// winsUnder takes the configuration that the line of an election shows. If it counts only once it is applied, it is checked now,
+// because the rest of the line no longer sees it change.
+func (m *Machine) winsUnder(s *server, c ConfigID) {
+	if m.Group.Profile.ConfigOnApply {
+		m.claim(s, &State{Has: HasConfig, Config: c})
+	}
+	s.configs[1] = c
+}
+
+// configApplied checks that the entry of an applied configuration is committed.
+func (m *Machine) configApplied(s *server, c ConfigID) {
+	entry := m.entryOfConfig(s, c)
+	inLog := m.appliesInOrder(s, c)
+	entry.raise(inLog, Mark{})
+	m.appliesProposal(s)
+	m.trail(c).known = true // if no line has shown its entry, it was there before any entry that a line shows
+	if s.configWas == 0 {
+		m.recallsCommittedConfig(s, inLog)
+	}
+	if entry.N == 0 || s.configWas == 0 {
+		return
+	}
+	b := m.breaks(configAppliedAfterCommit, s, m.mayBeCommitted(s, entry.N))
+	if b == nil {
+		m.commitsAtLeast(s, entry.N, CommitQuorum)
+		return
+	}
+	was := m.configText(m.Group.ConfigOf(s.configWas))
+	now := m.configText(m.Group.ConfigOf(c))
+	b.Message = sprintf("server %s went from configuration %s to %s; the entry for that is at %d or later, and its commit index is %d",
+		m.Name(s.id), was, now, entry.N, s.commit.Lo.N)
+	m.because(b, entry.By, sprintf("the entry is at %d or later", entry.N))
+	b.Allowed = sprintf("staying in %s until %d is committed", was, entry.N)
+	b.Help = appliesOnlyCommitted
+	m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
+}
+
+// commitsBeforeApplying checks a leader whose line shows both a new configuration and the commit of its entry. The new voters
+// cannot have counted for that entry.
+func (m *Machine) commitsBeforeApplying(s *server, c *State) {
+	next := s.configs[1]
+	entry := m.trail(next).index
+	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
+	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
+	if seesEachChange && s.leads() && commitsEntryNow {
+		s.configs[1] = s.configs[0]
+		m.commitsAtLeast(s, entry, nil)
+		s.configs[1] = next
+	}
+}
+
+// recallsCommittedConfig checks the first configuration that s shows after a restart, whose entry is at an index or later. It
+// may have forgotten its commit index, but somebody must have committed that entry.
+func (m *Machine) recallsCommittedConfig(s *server, index uint64) {
+	entry, isKnown := m.entryAt(s, index)
+	if !isKnown || !m.seesEveryCommit() {
+		return
+	}
+	if b := m.breaks(configAppliedAfterCommit, s, m.committedAnywhere(entry)); b != nil {
+		now := m.configText(m.Group.ConfigOf(s.configs[1]))
+		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed", m.Name(s.id), now, m.TipText(entry))
+		m.Because(b, s.startedAt, s.id, "restarts")
+		b.Allowed = "the last configuration that is committed"
+		b.Help = appliesOnlyCommitted
+		m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
+	}
+}
+
+const appliesOnlyCommitted = "the profile has configOnApply, so a configuration counts only when its entry is committed"
+
+// entryOfConfig returns the lowest index that the entry of the new configuration of s may have; 0 if it is not known.
+func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
+	if first := m.trail(c).index; first != 0 && s.logs.reach(first) != Fails { // otherwise an older entry may have had the same voters
+		entry.N = first
+	}
+	if !m.isJoint(s.configWas) || m.isJoint(c) {
+		return entry
+	}
+	// It leaves a joint configuration. The voters may be those of an earlier time, so their first entry says too little.
+	if s.leads() {
+		end := s.leaveJoint()
+		entry.raise(end.N, end.By)
+	}
+	if end := m.entryAfter(m.trail(s.configWas).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
+		entry.raise(end.tip.Index, Mark{end.ref, deedOf(&Action{Server: end.by})})
+	}
+	return entry
+}
+
+// entryAfter returns the first entry with a configuration after an index, or nil if that is not known.
+func (m *Machine) entryAfter(index uint64, c ConfigID) (first *configEntry) {
+	if index == 0 || len(m.changes) == maxConfigEntries {
+		return nil
+	}
+	for i := range m.changes {
+		if e := &m.changes[i]; e.tip.Index > index && e.config == c {
+			first = e
+		}
+	}
+	return first
+}

@@ -1,0 +1,76 @@
+package spec
+
+// This file checks a request for a vote or a pre-vote: it must offer the last entry of its sender's own log (raft.tla RequestVote,
+// Raft §5.4.1).
+
+// asksForVote replays RequestVote.
+func (m *Machine) asksForVote(s *server, msg *Message) {
+	m.needsRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
+	s.inferRole(Candidate, m.by)
+	if msg.Has&logPlace != logPlace {
+		return
+	}
+	if m.Group.Profile.SignedCommits {
+		m.offersSigned(s, msg)
+		return
+	}
+	outranksWithoutEntries := msg.LogIndex == 0 && msg.LogTerm > max(m.Group.Profile.BootstrapTerm, 1)
+	if outranksWithoutEntries && m.emptyLogHasTerm(s, msg) {
+		return
+	}
+	if msg.LogTerm >= msg.Term && m.ignoredRequests(s, msg.LogIndex, msg.LogTerm) {
+		m.wrongLog(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	}
+	m.logEnds(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	if msg.LogTerm == 0 {
+		m.endsInTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
+	}
+	s.mayAppend(0) // it is no longer a leader
+	m.decide(CandidateOffersOwnLog, Holds)
+}
+
+// emptyLogHasTerm reports a vote request that gives an empty log a term, with which it would outrank real entries. It
+// reports whether s is known to have none.
+func (m *Machine) emptyLogHasTerm(s *server, msg *Message) bool {
+	if s.logs.reach(1) != Fails { // a log that counts from 0 looks the same
+		return false
+	}
+	if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
+		b.Message = sprintf("server %s asked %s for its vote with a last entry of term %d; its log is empty", m.Name(s.id), m.Name(msg.To), msg.LogTerm)
+		b.Allowed = "lastLogTerm 0"
+		m.finish(b, "asks for a vote", FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm)
+	}
+	return true
+}
+
+// asksForPreVote checks the log that a request for a pre-vote offers. The request may be older than its line, so it
+// narrows nothing.
+func (m *Machine) asksForPreVote(s *server, msg *Message) {
+	if msg.Has&logPlace != logPlace || m.Group.Profile.SignedCommits || s.snapshot.loading {
+		return
+	}
+	late := s.logs
+	if s.logShownAt != m.ref { // it may have handled a request since
+		late = m.logsAfterPending(s)
+	}
+	mayBeOld := m.Group.Profile.SendsAfterStepDown || !m.believes(ShowsRestart)
+	truth := late.is(func(l *Log) Truth {
+		if !l.whole() || l.Least != 0 || l.Led != 0 {
+			return Unknown
+		}
+		// A log that it had before is not more up to date than the one that it has now.
+		last := m.lastTerm(l)
+		hasOlderTerm := msg.LogTerm < last && s.role != PreCandidate
+		mayBePrefix := msg.LogIndex < l.End && m.hasEntry(l, msg.LogIndex, msg.LogTerm) != Fails
+		behind := hasOlderTerm || mayBePrefix
+		isCurrent := msg.LogIndex == l.End && (msg.LogTerm == last || l.End == 0)
+		return Is(isCurrent).unless(mayBeOld && behind)
+	})
+	if b := m.breaks(CandidateOffersOwnLog, s, truth); b != nil {
+		own := m.logsText(&s.logs)
+		b.Message = sprintf("server %s asked %s for a pre-vote with a log that ends at %s; its own ends at %s",
+			m.Name(s.id), m.Name(msg.To), position(msg.LogIndex, msg.LogTerm), own)
+		b.Allowed = "a request with " + own
+		m.finish(b, "asks for a pre-vote", FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm)
+	}
+}

@@ -1,0 +1,172 @@
+package spec
+
+// This file checks currentTerm (raft.tla UpdateTerm, Raft §5.1). It never falls, and it rises only by an election or by a message
+// of a later term. Entering a term resets the role and the vote.
+
+// claimTerm checks the claim that s is in a term. rule is the rule to report if the term is too low, or nil if the
+// line shows the term itself.
+func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
+	if s.term.is(term) { // it has just read the term back from disk
+		s.storedTermUnknown = false
+		m.decide(RestartKeepsTerm, Holds)
+		return
+	}
+	// Widen the range only now that it matters: a pending message may explain the higher term.
+	if term > s.term.Hi.N && m.announced() {
+		s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
+	} else if term > s.term.Hi.N {
+		m.mayEnter(s)
+	}
+	if term == s.term.Lo.N && !s.storedTermUnknown { // it has stayed in its term
+		s.term.Hi = s.term.Lo
+		s.ledNowhereElse(term)
+		return
+	}
+	lo := s.term.Lo
+	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s, s.lastLine) { // some of its lines are missing, but the proof still holds
+		lo = s.disk.term
+		s.storedTermUnknown = true
+	}
+	if s.storedTermUnknown && term >= lo.N {
+		m.decide(RestartKeepsTerm, m.keptUnlessSeen(term < s.disk.crashedIn))
+		m.keepsAskedTerm(s, term)
+		m.losesEntriesWithTerm(s, term)
+	}
+	switch {
+	case term < lo.N && m.restartedUnseen(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
+	case term < lo.N && !s.storedTermUnknown && rule != nil: // the message is wrong, but its sender stays in its term
+		m.wrongTerm(s, term, rule)
+		return
+	case term < lo.N:
+		m.termTooLow(s, term, lo)
+	default:
+		if b := m.breaks(TermHasCause, s, s.term.reaches(term)); b != nil {
+			hi := s.term.Hi
+			b.Message = sprintf("server %s entered term %d; no message that it received has a term above %d, and it began no election",
+				m.Name(s.id), term, hi.N)
+			m.because(b, hi.By, sprintf("term %d", hi.N))
+			b.Allowed = sprintf("a term of at most %d; a pre-vote changes no term", hi.N)
+			m.finish(b, sprintf("is in term %d", term), FieldTerm)
+		}
+	}
+	if s.highestTermReceived.N >= term {
+		m.dependsOnDelivery(s, s.highestTermReceived.By)
+	}
+	m.enter(s, term)
+}
+
+// termTooLow reports a term below the current term of s, or below the term proven to be on its disk.
+func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
+	switch {
+	case m.quiet: // the line already has a finding
+	case !s.storedTermUnknown: // the invariant Term Monotonicity reports it
+		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
+		m.quiet = true
+		m.fellFrom = lo
+		m.fellAt = m.ref
+	default:
+		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
+		b := m.broken(RestartKeepsTerm, s)
+		what := "restarted"
+		if s.term.Lo.By.Ref == 0 {
+			what = "is"
+		}
+		b.Message = sprintf("server %s %s in term %d; it had been in term %d, and others have acted on that", m.Name(s.id), what, term, lo.N)
+		if m.ofState { // no state shows who has heard of the term
+			b.Message = sprintf("server %s %s in term %d; it had been in term %d, which a restart must keep", m.Name(s.id), what, term, lo.N)
+		}
+		m.because(b, lo.By, sprintf("term %d", lo.N))
+		m.because(b, s.rolesBy, "")
+		b.Allowed = sprintf("a term of at least %d", lo.N)
+		b.Help = "the term is persisted before any message that carries it (Raft Figure 2)"
+		m.finish(b, sprintf("is in term %d", term), FieldTerm)
+	}
+}
+
+// wrongTerm reports a message whose term differs from its sender's.
+func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
+	if b := m.breaks(rule, s, Fails); b != nil {
+		msg := &m.action.Message
+		own := s.term.Lo.N
+		b.Message = sprintf("server %s sent %s to %s in term %d; its own term is %d", m.Name(s.id), msg.Type, m.Name(msg.To), term, own)
+		if rule == VoteInCurrentTerm {
+			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
+		} else if msg.Type == AppendEntriesResponse && msg.Success && term < own {
+			b.Message = sprintf("server %s acknowledged entries of %s in term %d, which it has left; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
+		}
+		b.Allowed = sprintf("a message of term %d", own)
+		m.finish(b, sprintf("sends %s of term %d", msg.Type, term), FieldTerm, FieldMessageTerm)
+	}
+}
+
+// enter replays UpdateTerm: s enters a term and drops the state of the previous one.
+func (m *Machine) enter(s *server, term uint64) {
+	m.countAcknowledgements(s)
+	known := s.term.Lo.By.Ref != 0 // an earlier line has shown its term
+	if known && term > s.term.Lo.N && len(s.leaderRequests.of) > 0 {
+		s.logs = m.logsAfterPending(s) // until now it may have acted on what it had received
+	}
+	if known && !s.storedTermUnknown && !m.quiet {
+		// termTooLow reports a term that falls. min keeps this fact from reporting one.
+		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
+	}
+	readsBackShownTerm := s.storedTermUnknown && !s.term.open() // earlier lines have shown all that it did in those terms
+	if !known && !readsBackShownTerm {
+		s.unseenLeaderTerm = term
+	}
+	m.MaxTerm = max(m.MaxTerm, term)
+	m.begun = max(m.begun, term)
+	s.term.set(term, m.by)
+	m.rolesIn(s, known || s.storedTermUnknown)
+	s.useAnswersOf(term)
+	s.granted.Add(s.id)
+	s.nextSignatureIndex = 0
+	s.newerEntryIndex = 0
+	m.mayDropUnsigned(s)
+	enteredUnseen := !known && !s.storedTermUnknown
+	termlessAnswers := s.highestTermReceived.N == Any
+	s.anyAnswer = enteredUnseen || termlessAnswers || !m.seesReceipts()
+	m.votesIn(s, known)
+}
+
+// rolesIn sets the possible roles of s in a term that it has just entered.
+func (m *Machine) rolesIn(s *server, known bool) {
+	s.becomes(Follower, m.by)
+	if m.by.kind() == Restart {
+		return // it has done nothing since
+	}
+	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.
+	if !m.announced() {
+		s.roles = everyRole &^ only(Leader)
+		s.role = UnknownRole
+	}
+	if !known || s.anyAnswer && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
+		s.roles = everyRole
+		s.role = UnknownRole
+	}
+}
+
+// votesIn sets the possible votes of s in a term that it has just entered: none, or any candidate that has already
+// asked.
+func (m *Machine) votesIn(s *server, known bool) {
+	term := s.term.Lo.N
+	s.vote = Votes{Any: !known || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
+	if !m.announced() {
+		s.vote.Of.Add(s.id) // it may have campaigned
+	}
+	for i := range s.voteRequests.of {
+		r := &s.voteRequests.of[i]
+		if r.Type != RequestVoteRequest || r.Term != term {
+			continue
+		}
+		// If terms are not always shown, it may have entered this one long ago, with a shorter log.
+		if m.Group.Shows&ShowsTerm == 0 || m.mayGrant(s, r) {
+			s.vote.Of.Add(r.From)
+		}
+	}
+	if s.storedTermUnknown { // it restarted in this term and may have voted before
+		s.storedTermUnknown = false
+		s.vote.Any = true
+	}
+	s.recallVote()
+}

@@ -1,0 +1,258 @@
+package spec
+
+import "slices"
+
+// This file checks the voter's side of an election (raft.tla HandleRequestVoteRequest, Raft §5.2, §5.4.1). A server votes once in
+// a term, for a candidate that has asked and whose log is up to date.
+//
+// A vote shows as a sent answer ([Machine.grants]) or as a value of votedFor ([Machine.claimVote]). A new guard on votes belongs
+// in those two.
+
+// logPlace marks a message that shows both the index and the term of a log position.
+const logPlace = MsgLogIndex | MsgLogTerm
+
+// receivesElectionMessage widens the state of s by a message of an election.
+func (m *Machine) receivesElectionMessage(s *server, msg *Message) {
+	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
+	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown())
+	if msg.moves() || mayBeOwnTerm {
+		s.highestTermReceived.raise(msg.Term, m.by)
+	}
+	if msg.relays() {
+		s.commitFromVotes = max(s.commitFromVotes, msg.Commit)
+		s.commit.upTo(msg.Commit, m.by)
+		s.commitLimit.raise(msg.Commit, m.by)
+	}
+	switch msg.Type {
+	case RequestVoteRequest, PreVoteRequest:
+		if len(s.voteRequests.of) == maxRequests {
+			s.voteRequests.of = slices.DeleteFunc(s.voteRequests.of, func(r request) bool { return r.Term < s.term.Lo.N })
+		}
+		earlier := s.voteRequests.last(msg.Type, msg.From, msg.Term)
+		mayBeGranted := earlier != nil && !earlier.outranked
+		r := s.voteRequests.add(msg, m.by)
+		r.outranked = m.Group.Profile.VoteAnswersUnsent && !mayBeGranted && !m.mayGrant(s, r)
+		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
+		asksNow := msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N
+		if asksNow && s.vote.may(Nil) && m.mayGrant(s, r) {
+			s.vote.Of.Add(msg.From)
+		}
+	case RequestVoteResponse:
+		if msg.Success || msg.Has&MsgSuccess == 0 { // a result that is not shown may be a grant
+			if a := m.answersIn(s, msg.Term); a != nil {
+				a.granted.Add(msg.From)
+			}
+		}
+	}
+}
+
+// claimVote checks the claim that s has voted for a candidate in its term; Nil is nobody.
+func (m *Machine) claimVote(s *server, c *State) {
+	candidate := c.VotedFor
+	if s.vote.is(candidate) {
+		m.decide(VoteKept, Holds)
+		if s.vote.By.Ref < s.startedAt { // unchanged by the restart
+			s.vote.By = m.by
+			if _, proven := s.disk.vote(s.term.Lo.N); proven {
+				m.decide(RestartKeepsVote, Holds)
+			}
+		}
+		return
+	}
+	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
+	truth := Is(m.mayHaveVoted(s, candidate) || m.restartedInTerm(s) && m.mayHaveVoted(s, candidate))
+	switch truth {
+	case Fails:
+		truth = truth.unless(m.laterTerm(s, c))
+	case Holds:
+		if s.vote.Any {
+			truth = Unknown
+		}
+	}
+	if r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N); truth != Fails && r != nil && m.impliesMessages() {
+		m.decide(UpToDate, m.upToDate(s, r).unless(true)) // no line shows the answer, so the vote is counted here
+	}
+	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
+		m.votes(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
+	}
+	rule := VoteKept
+	term := s.term.Lo.N
+	given, proven := s.disk.vote(term)
+	if proven && s.vote.By.Ref < s.startedAt && m.Group.Shows&ShowsRestart != 0 { // otherwise a restart is only a guess
+		rule = RestartKeepsVote
+	}
+	if b := m.breaks(rule, s, truth); b != nil {
+		was, _ := s.vote.one()
+		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term", m.Name(s.id), m.Name(candidate), term, m.Name(was))
+		if rule == RestartKeepsVote {
+			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
+				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
+			if !m.ofState { // no state shows that a vote has arrived
+				b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
+			}
+			b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
+			m.because(b, s.rolesBy, "")
+		}
+		b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
+		m.finish(b, sprintf("shows votedFor %s", m.Name(candidate)), FieldTerm, FieldVote)
+	}
+	s.vote = votedFor(candidate, m.by)
+}
+
+// mayHaveVoted reports whether s may have voted for a candidate: a line showed that vote, or s had not voted and the
+// candidate has asked.
+func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
+	switch {
+	case s.vote.may(candidate):
+		return true
+	case !s.vote.may(Nil):
+		return false
+	case candidate == s.id && s.roles.has(Candidate):
+		return true // its request to itself need not have a line
+	case candidate == s.id && s.timeoutTerm == s.term.Lo.N && !m.believes(ShowsSends):
+		return true // it may have done so before it stepped down
+	}
+	r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N)
+	return s.askedUnseen(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
+}
+
+// askedUnseen reports whether s may have a vote request of a term that is not in its inbox.
+func (s *server) askedUnseen(term uint64) bool {
+	return s.anyRequest || s.voteRequests.incomplete(term)
+}
+
+// grants checks an answer that grants a vote (HandleRequestVoteRequest).
+func (m *Machine) grants(s *server, msg *Message) {
+	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
+		s.vote = votedFor(s.id, won.By)
+	}
+	votedAt := s.vote.By.Ref
+	// Granting the same candidate again is allowed, because a request can be repeated.
+	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
+	truth := Is(free() || m.restartedInTerm(s) && free())
+	if s.vote.Any {
+		truth = Unknown
+	}
+	r := s.voteRequests.last(RequestVoteRequest, msg.To, msg.Term)
+	if b := m.breaks(OneVotePerTerm, s, truth); b != nil {
+		was, _ := s.vote.one()
+		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
+		m.becauseSent(b, r)
+		b.Allowed = sprintf("%s → %s reject (term %d), or any grant after %s reaches term ≥ %d", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
+		b.Help = "the usual cause is a server that grants a vote without testing votedFor, or clears votedFor within a term, as when a candidate steps down"
+		if mayHaveRestarted := votedAt < s.startedAt; mayHaveRestarted {
+			b.Help = sprintf("a restart of %s that lost its vote would look like this. Without one, %s", m.Name(s.id), b.Help)
+		}
+		m.finish(b, "grants in the same term to another candidate", FieldTerm, FieldVote, FieldMessageTerm, FieldMessageResult)
+	}
+	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
+	unasked := r == nil && s.roles.has(Candidate)
+	repeated := s.vote.may(s.id) && (r == nil || !m.mayGrant(s, r))
+	ownVote := msg.To == s.id && (unasked || repeated)
+	s.vote = votedFor(msg.To, m.by)
+	if ownVote {
+		return
+	}
+	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
+		s.inferRole(Follower, m.by)
+	}
+	m.votes(s, msg.To, msg.Term, r)
+	m.noteOffer(s, msg)
+	if r == nil { // some lines show the candidate's log in the answer
+		asks := Message{Has: msg.Has, From: msg.To, Term: msg.Term, LogIndex: msg.LogIndex, LogTerm: msg.LogTerm}
+		m.votesUpToDate(s, &request{Message: asks}, UpToDate, "its vote")
+	}
+}
+
+// preVotes checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
+func (m *Machine) preVotes(s *server, msg *Message) {
+	if !msg.Success || msg.Has&MsgSuccess == 0 || s.askedUnseen(msg.Term) {
+		return
+	}
+	var r *request
+	for i := range s.voteRequests.of {
+		// The answer carries the term of the request, or the voter's own, which is lower.
+		o := &s.voteRequests.of[i]
+		answered := o.Type == PreVoteRequest && o.From == msg.To && o.Term >= msg.Term
+		if answered && (r == nil || !m.mayGrant(s, r)) {
+			r = o
+		}
+	}
+	m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
+}
+
+// votes checks that a vote answers a request, r, and that the candidate's log is good enough.
+func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
+	if r != nil {
+		m.decide(GrantAnswersRequest, Holds)
+		m.dependsOnDelivery(s, r.by)
+		m.votesUpToDate(s, r, UpToDate, "its vote")
+		return
+	}
+	truth := Fails.unless(s.askedUnseen(term) || !m.seesReceipts())
+	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
+		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term", m.Name(s.id), m.Name(candidate), term)
+		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
+	}
+}
+
+// votesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
+func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string) {
+	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
+		own := m.logsText(&s.logs)
+		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own ends at %s and is more up to date",
+			m.Name(s.id), grant, m.Name(r.From), r.Term, position(r.LogIndex, r.LogTerm), own)
+		m.becauseSent(b, r)
+		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
+		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)
+	}
+}
+
+// mayGrant reports whether the log of a candidate may be good enough for s.
+func (m *Machine) mayGrant(s *server, r *request) bool { return m.upToDate(s, r) != Fails }
+
+// upToDate is the guard of the vote: the log of the candidate is at least as up to date
+// as that of s. It fails only if it does for every log that s may have.
+func (m *Machine) upToDate(s *server, r *request) Truth {
+	if r == nil || r.Has&logPlace != logPlace {
+		return Unknown
+	}
+	truth := m.logsUpToDate(s, r)
+	if truth == Unknown && m.stateIsNotAhead(r) {
+		return Holds
+	}
+	return truth.unless(s.snapshot.loading) // it may vote by its old log
+}
+
+// logsUpToDate compares the candidate's log with each that s may have.
+func (m *Machine) logsUpToDate(s *server, r *request) Truth {
+	return s.logs.is(func(l *Log) Truth {
+		own := l.Base
+		end := l.End // it ends there at least
+		whole := l.Base.Index == l.End
+		switch {
+		case m.Group.Profile.SignedCommits: // the last entries that may end a commit are compared
+			own, _ = m.Lineage.At(l.Base, m.lastSignature(s, l))
+			end = own.Index
+			whole = true
+		case l.Least != 0: // compare with the shortest log that it may have
+			end = l.Least - 1
+			whole = false
+		case end == Any:
+			end = own.Index
+		}
+		if end < own.Index {
+			own, _ = m.Lineage.At(own, end)
+		}
+		last, known := m.Lineage.Term(own)
+		switch {
+		case !known:
+			return Unknown
+		case r.LogTerm < last || r.LogTerm == last && r.LogIndex < end:
+			return Fails // it has more entries of that term, or some of a later one
+		case whole:
+			return Holds
+		}
+		return Unknown // the unknown rest of its log may be ahead of the candidate's
+	})
+}

@@ -1,0 +1,210 @@
+package spec
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+)
+
+// This file widens the possible states of a server by what it may have done between two of its lines: an election, an append or a
+// restart. If the trace promises a line for every step, that is almost nothing.
+
+// everything is what a log must promise so that nothing happens between two lines.
+const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSends | ShowsLastIndex | ShowsConfig | ShowsRestart | ShowsApply | ShowsSnapshots
+
+// widenByUnloggedSteps widens the state of s by the steps that the log does not promise to show.
+func (m *Machine) widenByUnloggedSteps(s *server) {
+	if !m.believes(ShowsSnapshots) {
+		s.snapshot.covers.upTo(Any, m.by)
+	}
+	switch {
+	case m.believes(ShowsApply|ShowsRestart) || !s.applied.shown():
+	case m.believes(ShowsApply|ShowsReceives) && m.Group.Recorded: // a restart without a line can only take the state machine back
+		s.applied.Lo = Bound{}
+	default:
+		s.applied = unbounded
+	}
+	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest {
+		return
+	}
+	if !m.seesReceipts() {
+		s.anyRequest = true
+		s.anyAnswer = true
+	}
+	stillLeads := m.logs(conventions.Restarts) && m.action.After.Role == Leader && m.inOwnTerm(s)
+	if !m.believes(ShowsRestart) && !stillLeads {
+		s.commit.Lo.N = 0 // a restart forgets it
+	}
+	if m.deliversOnSend() {
+		m.mayHaveActed(s)
+		return
+	}
+	// Whole elections may be hidden: s may have won one and appended entries.
+	if !m.believes(ShowsRole | ShowsTerm) {
+		if s.roles != only(Leader) || !m.believes(ShowsTerm) {
+			s.mayAppend(Any)
+		}
+		s.roles = everyRole
+		s.anyAnswer = true
+		s.term.upTo(Any, m.by)
+	}
+	if !m.believes(ShowsVote) && s.vote.may(Nil) { // a known vote stays for the rest of the term
+		s.vote.Any = true
+	}
+	if !m.believes(ShowsConfig) {
+		s.configs = [2]ConfigID{}
+	}
+	m.mayHaveTaken(s)
+}
+
+// mayDropUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
+// keeps them.
+func (m *Machine) mayDropUnsigned(s *server) {
+	if m.Group.Profile.SignedCommits && s.roles != only(Leader) {
+		for i := range s.logs.all() {
+			s.logs.of[i].Least = s.committableIndex + 1
+		}
+	}
+}
+
+// mayHaveActed widens the state of s by its own steps, whose lines may be missing. Every message still has its send
+// or its receipt.
+func (m *Machine) mayHaveActed(s *server) {
+	s.term.upTo(Any, m.by)
+	if m.Group.Shows&ShowsConfig == 0 {
+		s.configs = [2]ConfigID{}
+	}
+	// It can campaign by itself. But to lead it needs votes, and those would have left a line.
+	anyVotes := s.anyAnswer || m.votesUnseen()
+	mayLead := s.roles.has(Leader) || anyVotes || m.mayWin(s) != Fails
+	s.roles |= everyRole &^ only(Leader)
+	if mayLead {
+		s.roles = everyRole
+		s.matchOf(s.id).upTo(Any, m.by)
+		s.mayAppend(Any)
+	}
+	m.mayHaveTaken(s)
+}
+
+// mayAppend says that s may have appended entries as leader of a term, unseen.
+func (s *server) mayAppend(term uint64) {
+	if l, one := s.logs.one(); one {
+		l.Led = term
+		return
+	}
+	all := s.logs.all()
+	s.logs.n = 0
+	for _, l := range all {
+		l.Led = term
+		s.logs.add(l) // merges logs that differed only in Led
+	}
+}
+
+// mayHaveAppended makes the end of the log unknown if s may have appended entries as leader of any term but one.
+// [Log.Led] holds only one term, so call this before it is overwritten.
+func (s *server) mayHaveAppended(except uint64) {
+	for i := range s.logs.all() {
+		if l := &s.logs.of[i]; l.Led != 0 && l.Led != except {
+			l.End = Any
+		}
+	}
+}
+
+// ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term,
+// unless its log was last shown in an earlier one.
+func (s *server) ledNowhereElse(term uint64) {
+	for i := range s.logs.all() {
+		if l := &s.logs.of[i]; l.Led == Any && s.logEndTerm == term {
+			l.Led = term
+		}
+	}
+}
+
+// mayEnter widens the term of s to those that it may have entered by now.
+func (m *Machine) mayEnter(s *server) {
+	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
+	s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
+	s.term.upTo(s.chunksReceivedTerm.N, s.chunksReceivedTerm.By)
+	watched := !s.anyRequest && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
+	awaitsChunkAnswers := s.chunksSentTerm != 0 && s.chunksSentTerm >= s.term.Lo.N
+	everyKindShown := m.believes(ShowsPreVote) && !m.electionsOnly() && !awaitsChunkAnswers
+	switch {
+	case watched && everyKindShown: // every message that can carry a term is shown, so the highest of them is the limit
+	case watched && m.allShown() && m.action.Flags&(Unplaced|Ahead) == 0:
+		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
+	default: // an unseen message, or a server without lines, may bring any term
+		s.term.upTo(Any, m.by)
+	}
+}
+
+// mayBootstrap reports whether a server in a term may write the first entries of its log
+// itself. Such entries are of a term that has no leader.
+func (m *Machine) mayBootstrap(term uint64) bool {
+	b := m.Group.Profile.BootstrapTerm
+	return term <= b && m.leaderOf(b) == Nil
+}
+
+// allShown reports whether every server that a line names has all its lines in this group. A single server may
+// have peers that no line names.
+func (m *Machine) allShown() bool {
+	silent := func(s *server) bool { return s == nil || !s.hasLines }
+	g := m.Group
+	allNamed := !g.Split && (g.Servers() > 1 || g.Declared())
+	return allNamed && len(m.servers) > g.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
+}
+
+// laterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
+// if c shows the term, or if s is still in its old term after the step.
+func (m *Machine) laterTerm(s *server, c *State) bool {
+	after := &m.action.After
+	staysInTerm := after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N
+	if m.announced() || c.Has&HasTerm != 0 || staysInTerm {
+		return false
+	}
+	m.mayEnter(s)
+	if s.term.exact() {
+		return false
+	}
+	// We know only that the term is higher, so any role and any vote are possible in it.
+	hi := s.term.Hi
+	m.enter(s, s.term.Lo.N+1)
+	s.term.Hi = hi
+	s.roles = everyRole
+	s.vote = Votes{Any: true, By: m.by}
+	s.anyAnswer = true
+	return true
+}
+
+// restartedUnseen tries to explain a claim by a restart without a line, and reports whether that is possible. The
+// server keeps its disk. It assumes at most one restart per line.
+func (m *Machine) restartedUnseen(s *server) bool {
+	// Once the line has shown the state before its step, there is no room left for a restart.
+	restartsHaveLines := m.believes(ShowsRestart) || m.logs(conventions.Restarts)
+	if restartsHaveLines || s.restartedAt == m.ref || m.between {
+		return false
+	}
+	s.restartedAt = m.ref
+	m.crash(s, &State{}, false)
+	s.storedTermUnknown = false
+	if m.mayBeRemoved(s, s.lastLine) { // it may have come back under its old name, with an empty disk
+		m.startsFresh(s)
+		s.unbound()
+	}
+	return true
+}
+
+// restartedInTerm is [Machine.restartedUnseen] for a claim that is judged after the term,
+// the role and the configuration of its line.
+func (m *Machine) restartedInTerm(s *server) bool {
+	was := *s
+	if !m.restartedUnseen(s) {
+		return false
+	}
+	// This line has already settled these three. The restart must not undo that.
+	s.term = was.term
+	s.roles = was.roles
+	s.configs = was.configs
+	s.vote = Votes{Any: true, By: m.by}
+	s.recallVote()
+	return true
+}

@@ -1,0 +1,147 @@
+package spec
+
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+
+// This file finds lost commits in a trace that shows how long the logs are, but not the terms of their entries. If entry 7 is
+// committed and a later leader's log ends at 5, it lacks a committed entry, whatever lines are missing.
+//
+// It gives Leader Completeness each commit index and the length of each leader's log. It also keeps the machine from explaining a
+// lost commit by a restart that cannot have happened.
+
+// recallCommit restores the commit index that a restart without a line may have reset, if no such restart explains the line.
+func (m *Machine) recallCommit(s *server, a *Action) {
+	if m.gaps > 0 || a.Flags&OwnLinesLost != 0 {
+		s.highestCommit, s.formerCommit = Bound{}, Bound{}
+	}
+	if a.Kind == Restart || a.Flags&Restarted != 0 {
+		s.formerCommit.raise(s.highestCommit.N, s.highestCommit.By)
+		s.highestCommit = Bound{}
+		return
+	}
+	highest := s.highestCommit
+	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
+	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
+	hasRunOn := m.reading == NothingMissing || m.logs(conventions.Restarts)
+	// A restart ends a leadership.
+	actsAsLeader := a.After.Role == Leader && m.inOwnTerm(s) || m.commitsAsLeader(s)
+	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref
+	commitFalls := a.After.Has&HasCommit != 0 && a.After.CommitIndex < highest.N
+	goesBack := losesEntries || commitFalls
+	losesWithoutCrash := hasRunOn && losesEntries
+	leaderGoesBack := stillLeads && goesBack
+	if losesWithoutCrash || leaderGoesBack {
+		s.commit.Lo, s.highestCommit = highest, Bound{}
+		s.commit.upTo(highest.N, highest.By)
+	}
+}
+
+// commitsAsLeader reports whether a line without a role has a commit in a term that s leads. Only a restart could have ended that
+// leadership and changed its commit index, so restarts must have lines.
+func (m *Machine) commitsAsLeader(s *server) bool {
+	a := m.action
+	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.Index == 0 && a.After.Role == UnknownRole
+	restartsAreShown := m.reading == NothingMissing && m.logs(conventions.Restarts)
+	return showsCommitIndex && restartsAreShown && m.inOwnTerm(s)
+}
+
+// keepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
+// stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] knows the answer.
+func (m *Machine) keepsFormerCommit(s *server, a *Action) {
+	former, end := s.formerCommit, a.After.LastIndex
+	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
+	diskIsKnown := m.Group.Shows&ShowsSends != 0 || a.Stored != nil
+	if !lacksCommitted || diskIsKnown {
+		return
+	}
+	s.formerCommit = Bound{}
+	b := m.broken(RestartKeepsLog, s)
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d", m.Name(s.id), end, former.N)
+	m.because(b, former.By, sprintf("commit %d", former.N))
+	m.Because(b, s.startedAt, s.id, "restarts")
+	b.Allowed = sprintf("a log that ends at %d or later", former.N)
+	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
+	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+	b.Fields = []Field{FieldLastIndex}
+	m.finish(b, sprintf("shows a log that ends at %d", end))
+}
+
+// noteLengths tells the invariants how much s has committed, and where it writes next if it leads.
+func (m *Machine) noteLengths(s *server, a *Action) {
+	if m.quiet {
+		return
+	}
+	term, isKnown := s.term.Lo.N, m.showsTermOfStep(s, a)
+	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
+	if showsHighest && isKnown {
+		m.noteCommitIndex(s, a)
+	} else if isKnown {
+		m.noteEarlierCommitTerm(s)
+	}
+	if showsHighest {
+		s.commitLacksTerm = !isKnown
+	}
+	s.highestCommit.raise(s.commit.Lo.N, s.commit.Lo.By)
+	end, isShown := a.After.LastIndex, a.After.Has&HasLastIndex != 0
+	if e := a.newEntry(); e != nil && (e.Term == 0 || e.Term == term) {
+		end, isShown = e.Index-1, true
+	}
+	actsAsLeader := s.leads() || a.Kind == ClientRequest
+	mayMatter := end < m.MaxCommit || a.Kind == BecomeLeader // the line of an earlier commit may still follow
+	showsLeadersLog := isShown && isKnown && actsAsLeader
+	if showsLeadersLog && mayMatter {
+		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Index: end + 1})
+	}
+}
+
+// newEntry returns the first entry that a leader appends on a line, or nil if the line shows none with its index.
+func (a *Action) newEntry() *Entry {
+	appends := a.Kind == ClientRequest || a.Kind == ChangeConfiguration
+	if !appends || len(a.Entries) == 0 || a.Entries[0].Index == 0 {
+		return nil
+	}
+	return &a.Entries[0]
+}
+
+// showsTermOfStep reports whether s takes the step of a line in the term that it has shown last.
+func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
+	term := s.term.Lo.N
+	switch e := a.newEntry(); {
+	case a.After.Has&HasTerm != 0:
+		return s.term.exact()
+	case s.role != Leader || m.leaderOf(term) != s.id:
+		return false
+	case e != nil:
+		return e.Term == term
+	}
+	// For another term, all lines of all servers about its election would have to be missing.
+	isInOrder := !m.Group.Apart || m.reading == NothingMissing
+	isLastTerm := m.begun == term && m.gaps == 0 && isInOrder
+	return a.Kind == AdvanceCommitIndex && isLastTerm
+}
+
+// noteCommitIndex records the commit index of s as a fact, even if the entry there is unknown.
+func (m *Machine) noteCommitIndex(s *server, a *Action) {
+	term, at := s.term.Lo.N, Tip{Index: s.commit.Lo.N}
+	if a.After.Role == Leader && m.leaderOf(term) == s.id { // earlier lines of its term may have shown that entry
+		at.Run = m.leaderLog(term, at.Index).Run
+	}
+	isFact := s.shownCommit.index == at.Index && s.shownCommit.term == term
+	mayBeOfLaterTerm := at.Index <= s.commitFromVotes
+	isNews := at.Run != 0 || at.Index >= m.MaxCommit
+	if isNews && !isFact && !mayBeOfLaterTerm {
+		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: term, Tip: at, Index: at.Index, Known: at.Run != 0})
+	}
+}
+
+// noteEarlierCommitTerm records a commit whose line had no term, once a step of s has one. Terms never fall, so whatever lines are
+// missing, that commit is from the term of this step or from an earlier one.
+func (m *Machine) noteEarlierCommitTerm(s *server) {
+	if commit := s.highestCommit; s.commitLacksTerm && commit.N > s.commitFromVotes {
+		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.term.Lo.N, Tip: Tip{Index: commit.N}, Index: commit.N})
+		m.Facts[len(m.Facts)-1].Ref = commit.By.Ref
+	}
+	s.commitLacksTerm = false
+}

@@ -1,0 +1,322 @@
+package spec
+
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+)
+
+// This file infers the messages that a program does not log. If every step has a line, the other servers' lines bound those
+// messages: a vote can arrive only if a voter gave it, and an entry only if a leader has it.
+//
+// [Machine.implyRequests] delivers such requests before a step, and [Machine.implyAnswers] the answers after it. The usual guards
+// then judge the step.
+
+// Implied is a set of kinds of messages that may arrive without a line.
+type Implied uint8
+
+// The kinds.
+const (
+	ImpliedRequests Implied = 1 << iota
+	ImpliedVotes
+	ImpliedAcks
+	ImpliedEntries // requests that bring entries
+	ImpliedCommits // requests that bring a commit index
+	ImpliedCopies  // no line has shown what a follower stores, so each may have stored everything
+	ImpliedWrites  // a follower may also write those entries without a line
+	ImpliedBatches // the line of a follower's write may omit its first entries
+)
+
+// maxImpliedTerms is how many leaders a server may have followed between two lines before its log counts as unknown.
+const maxImpliedTerms = 16
+
+// implyRequests delivers to s the requests that its step may rest on.
+func (m *Machine) implyRequests(s *server, a *Action) {
+	term := max(s.term.Lo.N, a.After.CurrentTerm)
+	if term == s.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // no missing line lets it win that term again
+		s.roles = only(Follower) | only(PreCandidate)
+	}
+	m.implyVoteRequest(s, a, term)
+	leads := s.role == Leader && term == s.term.Lo.N
+	if !leads && a.showsCopy() {
+		m.learn(conventions.FollowerLogs, true)
+	}
+	if !m.believes(ShowsReceives) {
+		return
+	}
+	s.highestTermReceived.raise(m.begun, m.by)
+	if s.vote.may(s.id) || s.vote.may(Nil) {
+		s.granted.Add(s.id)
+	}
+	if a.Kind == Receive && a.Message.Type != RequestVoteResponse {
+		m.learn(conventions.Receipts, true)
+	}
+	if leads {
+		s.anyAnswer = m.gaps > 0 || m.Group.Implied&ImpliedCopies != 0 && !m.logs(conventions.Receipts)
+		s.anyAnswer = s.anyAnswer || m.logs(conventions.CommitQuorum)
+		return
+	}
+	if a.answersLeader() && s.owesAnswer || m.leader == Nil { // the request has a line, or nobody can have sent one
+		return
+	}
+	if m.Group.Implied&ImpliedCommits != 0 {
+		if max(a.After.CommitIndex, a.Index) > s.commit.Hi.N { // the request had no line, so its answer has none either
+			m.learn(conventions.AckReceipts, false)
+		}
+		s.commit.upTo(m.MaxCommit, m.by)
+	}
+	if m.Group.Implied&ImpliedEntries != 0 {
+		m.implyEntries(s, a, term)
+	}
+}
+
+func (a *Action) answersLeader() bool {
+	return a.Kind == Send && a.Message.Type == AppendEntriesResponse
+}
+
+// showsCopy reports whether the line of a follower shows what it has stored.
+func (a *Action) showsCopy() bool {
+	campaigns := a.Kind == Timeout || a.Kind == BecomeLeader || a.Message.Type == RequestVoteResponse
+	namesEntry := len(a.Entries) > 0 && a.Entries[0] != Entry{}
+	writes := namesEntry && !a.truncates()          // it may truncate what it has appended as leader
+	showsEnd := a.After.LastIndex > 0 && !campaigns // the log of a candidate may be one that it wrote as leader
+	showsWrite := a.Kind == Observe && (writes || a.shows(HasLastIndex))
+	return a.answersLeader() || showsEnd || showsWrite
+}
+
+// implyVoteRequest delivers the request of the candidate for which s votes on this line.
+func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
+	candidate := a.After.VotedFor
+	if a.grantsVote() {
+		candidate = a.Message.To
+	}
+	repeatsVote := s.vote.is(candidate) && s.term.is(term) && a.Kind != Send
+	needsRequest := candidate != Nil && candidate != s.id && !repeatsVote
+	if !needsRequest || m.hasNotCampaigned(m.server(candidate), term) {
+		return
+	}
+	c := m.server(candidate)
+	asks := Message{Type: RequestVoteRequest, Has: MsgTerm, From: candidate, To: s.id, Term: term}
+	if o := c.offeredIn(term); o != nil {
+		asks.Has |= logPlace
+		asks.LogIndex, asks.LogTerm = o.lastIndex, o.lastTerm
+	} else if c.candidacy.Term == term && term != 0 {
+		asks.Has |= logPlace
+		asks.LogIndex, asks.LogTerm = c.candidacy.LogIndex, c.candidacy.LogTerm
+	}
+	switch r := s.voteRequests.last(RequestVoteRequest, candidate, term); {
+	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil):
+		m.receivesElectionMessage(s, &asks)
+	case r != nil && r.Has&logPlace != logPlace:
+		r.Message = asks
+	}
+}
+
+// implyEntries lets the log of s follow each leader since its last line, as far as this line needs it.
+func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
+	if a.After.Has&HasTerm == 0 {
+		term = max(term, m.begun)
+	}
+	needed := a.neededIndex()
+	omitsCopies := !m.logs(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.Group.Implied&ImpliedCopies != 0)
+	from := s.term.Lo.N
+	if m.logsWrites() {
+		switch {
+		case !a.mayTakeEntries():
+			return
+		case a.truncates() && a.shows(HasTerm):
+			m.mayTruncate(s, term)
+			s.truncation = Bound{a.Entries[0].Index, m.by}
+			return
+		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
+			from = term
+			m.appendsAfterPrev(s, &a.Entries[0], term)
+		}
+	}
+	if omitsCopies || term-from > maxImpliedTerms {
+		s.logs = anyLog(m.by)
+		return
+	}
+	if needed == 0 {
+		return
+	}
+	for k := range term - from + 1 {
+		t := from + k
+		run := m.Lineage.Run(m.Lineage.Find(t))
+		if run.Leader == Nil || run.Leader == s.id {
+			continue
+		}
+		if !run.Rooted {
+			s.logs = anyLog(m.by)
+			return
+		}
+		r := request{Message: Message{Type: AppendEntriesRequest, Term: t, Entries: needed}}
+		if needed == Any {
+			r.Entries = max(run.End, run.Low)
+		}
+		r.log = m.leaderLog(t, r.Entries)
+		m.mayHandle(&s.logs, &r)
+	}
+}
+
+// neededIndex returns the last entry of a leader that can matter to a follower's step. It is Any if the step takes
+// entries and does not say which.
+func (a *Action) neededIndex() uint64 {
+	msg := &a.Message
+	needed := max(a.Index, a.After.CommitIndex, a.After.AppliedIndex)
+	switch {
+	case a.After.Has&HasLastIndex != 0: // a conflict with the next entry may have truncated the log
+		return a.After.LastIndex + 1
+	case a.Kind == Send && msg.Type == RequestVoteRequest && msg.Has&logPlace == logPlace:
+		return msg.LogIndex + 1
+	case a.answersLeader() && msg.Success && msg.Has&MsgMatch == 0:
+		return Any
+	case a.Kind == Send:
+		return max(needed, msg.Match)
+	case a.writesEntries():
+		return cmp.Or(a.Entries[len(a.Entries)-1].Index, Any)
+	}
+	return needed
+}
+
+// implyAnswers delivers the answers that s may give after its step, and notes what later implied messages depend on.
+func (m *Machine) implyAnswers(s *server, a *Action) {
+	term, msg := s.term.Lo.N, &a.Message
+	if a.After.Role == Follower && a.After.Has&HasTerm != 0 && m.leaderOf(term) == s.id {
+		s.resignedTerm = term
+	}
+	if m.Group.OfStates && (s.role >= Candidate || s.vote.is(s.id)) {
+		s.campaignTerms.add(term)
+	}
+	// A vote may be logged without its request. Remember the log with which s campaigns, to compare such a vote with it.
+	if s.campaignsOn(a) {
+		if l, ok := m.exactLog(s); ok {
+			s.candidacy = Message{Term: term, LogIndex: l.End, LogTerm: m.lastTerm(l)}
+			if m.ofState {
+				s.noteOfferedLog(offered{term, l.End, m.lastTerm(l), m.by})
+			}
+		}
+	}
+	if !m.believes(ShowsReceives) {
+		return
+	}
+	m.recountQuorums(s)
+	switch {
+	case a.Kind == Receive && msg.Type == AppendEntriesRequest:
+		s.owesAnswer = true
+	case a.Kind == Send:
+		s.owesAnswer = false
+	}
+	candidate, isKnown := s.vote.one()
+	hasVoted := isKnown && candidate != Nil && s.hasStoredVote(term, candidate)
+	if hasVoted && m.Group.Implied&ImpliedVotes != 0 {
+		if votes := m.answersIn(m.server(candidate), term); votes != nil {
+			votes.granted.Add(s.id)
+		}
+	}
+	if !m.believes(ShowsVote) && s.role == Follower { // it may have voted for any candidate
+		for _, c := range m.servers {
+			if c != nil && c.timeoutTerm == term && m.answersIn(c, term) != nil {
+				m.answersIn(c, term).granted.Add(s.id)
+			}
+		}
+	}
+	if m.Group.Implied&ImpliedAcks != 0 && s.stored.Has&HasLastIndex == 0 {
+		if a.After.Has&HasTerm == 0 && a.Kind == Observe {
+			m.implyAck(s, a, m.leaderTerm)
+		}
+		m.implyAck(s, a, term)
+	}
+}
+
+// followsLaterLeaders checks the entry that s commits at n, where the request that told it has no line. That request came from
+// a leader of at most the term of s. So every leader since has the entry, and the latest one in any case.
+func (m *Machine) followsLaterLeaders(s *server, n uint64, at Tip) {
+	for term := m.begun; term > 0 && m.begun-term <= maxImpliedTerms; term-- {
+		if m.leaderOf(term) == Nil {
+			continue
+		}
+		truth := m.Lineage.Same(at, m.leaderLog(term, n), n)
+		if truth == Fails {
+			m.reportUntoldCommit(s, at, term)
+			return
+		}
+		if !m.action.shows(HasTerm) || term <= s.term.Hi.N {
+			m.decide(FollowerCommitMatched, truth)
+			return
+		}
+	}
+}
+
+// reportUntoldCommit reports that s commits an entry which the leader of a term lacks.
+func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
+	if b := m.breaks(FollowerCommitMatched, s, Fails); b != nil {
+		b.Message = sprintf("server %s committed %s; the leader of term %d lacks that entry, so no leader can have told it that the entry is committed",
+			m.Name(s.id), m.TipText(at), term)
+		m.BecauseLeader(b, term)
+		b.Allowed = "min(leaderCommit, index of the last entry that matches the leader's)"
+		m.finish(b, sprintf("shows commit index %d", at.Index), FieldCommit, FieldLastIndex)
+	}
+}
+
+// keptUnlessSeen judges a restart that has kept all that it is proven to owe. If it has lost something else, it may have
+// acknowledged that in a message without a line.
+func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
+	if hasLost && m.impliesMessages() && m.action.Stored == nil {
+		return Unknown
+	}
+	return Holds
+}
+
+// keepsWonTerm puts the last term that s has led on its disk. Its voters have acted on that term, although no line shows
+// its requests arriving.
+func (m *Machine) keepsWonTerm(s *server) {
+	newest := s.term.Lo.N
+	for term := newest; term > s.disk.term.N && newest-term < maxImpliedTerms; term-- {
+		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Leader == s.id {
+			s.disk.term.raise(term, Mark{run.Ref, deedOf(&Action{Kind: BecomeLeader, Server: s.id})})
+		}
+	}
+}
+
+// campaignsOn reports whether s begins an election on a line, or asks for a vote in it.
+func (s *server) campaignsOn(a *Action) bool {
+	asks := a.Kind == Send && a.Message.Type == RequestVoteRequest && a.Message.Term == s.term.Lo.N
+	asksAsCandidate := asks && s.role == Candidate // a request may leave after the election is over
+	return s.term.exact() && (a.Kind == Timeout || asksAsCandidate)
+}
+
+// exactLog returns the log of s if only one is possible.
+func (m *Machine) exactLog(s *server) (*Log, bool) {
+	l, one := s.logs.one()
+	if !one || !l.whole() {
+		return nil, false
+	}
+	mayHaveGrown := l.Led != 0                      // a leader appends without a line
+	mayBeShorter := l.Least != 0 && !m.logsWrites() // it may have stored only a part of a request
+	return l, !mayHaveGrown && !mayBeShorter
+}
+
+// implyAck tells the leader of a term how much of its log s may hold.
+func (m *Machine) implyAck(s *server, a *Action, term uint64) {
+	leader := m.leaderOf(term)
+	if leader == Nil || leader == s.id {
+		return
+	}
+	acks := m.answersIn(m.server(leader), term)
+	if acks == nil {
+		return
+	}
+	match := acks.matchOf(s.id)
+	if s.logs.any && (a.Kind == Receive || a.neededIndex() != 0) {
+		match.upTo(cmp.Or(a.neededIndex(), Any), m.by)
+	}
+	for i := range s.logs.all() {
+		l := &s.logs.of[i]
+		if l.End == Any {
+			match.upTo(a.neededIndex(), m.by)
+		} else if m.holds(l, m.leaderLog(term, l.End)) != Fails {
+			match.upTo(l.End, m.by)
+		}
+	}
+}

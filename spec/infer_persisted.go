@@ -1,0 +1,106 @@
+package spec
+
+import "slices"
+
+// A server must keep across a restart each vote that an election has needed, and each copy of an entry that a commit has needed. The
+// machine records such a promise as proven to be on the server's [disk], and checks each restart against that.
+//
+// [Machine.provesPersisted] does so when a line shows a vote or an acknowledgement arriving. This file handles those without such a line: a
+// winner's own vote, and the answers that are only implied (see infer_messages.go). If a has won among {a b c} and c cannot have voted for
+// it, then the votes of a and b must both be on disk.
+
+// quorum is what a win or a commit may have counted. If it has more members than it needs, none of them has promised anything by
+// itself. But enough of them must outlive all restarts.
+type quorum struct {
+	term    uint64
+	winner  ID          // Nil for a commit
+	entry   Tip         // of which a commit has counted the copies
+	members Set         // who may have had the vote or the copy on the disk, and has not lost it since
+	configs [2]ConfigID // either may have counted
+	by      Mark
+}
+
+// maxQuorums is how many wins and commits are remembered. Of the commits of one term, only the last is.
+const maxQuorums = 8
+
+// needs reports whether the other members of q are too few without one.
+func (m *Machine) needs(q *quorum, id ID) bool {
+	others := q.members
+	others.Remove(id)
+	return !m.Group.ConfigOf(q.configs[0]).Quorum(others) && !m.Group.ConfigOf(q.configs[1]).Quorum(others)
+}
+
+// promiseVotes puts the votes without which s would not have won its term on the disks of their voters.
+func (m *Machine) promiseVotes(s *server) {
+	if m.quiet || !s.term.exact() {
+		return
+	}
+	// Nobody has seen the win of an only voter, so a crash may take all of it. It must just not help another server to that term.
+	switch m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) {
+	case Holds:
+		s.disk.wonAlone = Bound{s.term.Lo.N, m.by}
+		return
+	case Unknown:
+		return
+	}
+	votes, _ := m.keptVotes(s)
+	q := quorum{term: s.term.Lo.N, winner: s.id, members: votes, configs: s.configs, by: m.by}
+	mayHaveOtherConfig := m.reading != NothingMissing && !m.showsOwnConfig() && len(m.configs) > 2 // the first id is no configuration
+	switch {
+	case m.isOrderedRun():
+		m.rememberQuorum(q)
+	case s.granted.Has(s.id) && m.needs(&q, s.id) && !mayHaveOtherConfig:
+		m.promise(&q, s)
+	}
+}
+
+// rememberQuorum holds the members of q to their promises from now on. It is for answers that arrive without a line.
+func (m *Machine) rememberQuorum(q quorum) {
+	if q.configs[0] == 0 || q.configs[1] == 0 {
+		return
+	}
+	m.quorums = slices.DeleteFunc(m.quorums, func(old quorum) bool { return old.term == q.term && old.winner == q.winner })
+	m.quorums = append(m.quorums[max(0, len(m.quorums)+1-maxQuorums):], q)
+	m.promiseNeeded(&q)
+}
+
+// promiseNeeded takes the promise of each member that q cannot do without.
+func (m *Machine) promiseNeeded(q *quorum) {
+	for _, id := range q.members.Members() {
+		if m.needs(q, id) {
+			m.promise(q, m.server(id))
+		}
+	}
+}
+
+// promise puts what q has counted of s on the disk of s.
+func (m *Machine) promise(q *quorum, s *server) {
+	now := m.by
+	m.by = q.by // the line that a finding cites
+	s.disk.term.raise(q.term, q.by)
+	if q.winner == Nil {
+		m.keepsLog(s, q.entry, q.term)
+	} else if _, isProven := s.disk.vote(q.term); !isProven {
+		m.keepsVote(s, q.term, q.winner)
+	}
+	m.by = now
+}
+
+// recountQuorums takes s out of the quorums whose vote or copy it has lost in a restart. The others may now be needed.
+func (m *Machine) recountQuorums(s *server) {
+	for i := range m.quorums {
+		q := &m.quorums[i]
+		if s.startedAt > q.by.Ref && q.members.Has(s.id) && m.hasLost(s, q) {
+			q.members.Remove(s.id)
+			m.promiseNeeded(q)
+		}
+	}
+}
+
+// hasLost reports whether s lacks the vote or the copy that q may have counted.
+func (m *Machine) hasLost(s *server, q *quorum) bool {
+	if q.winner != Nil {
+		return s.term.Hi.N < q.term || s.term.is(q.term) && !s.vote.may(q.winner)
+	}
+	return s.logs.is(func(l *Log) Truth { return m.holds(l, q.entry) }) == Fails
+}

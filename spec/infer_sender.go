@@ -1,0 +1,180 @@
+package spec
+
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+
+// Many programs log a request only in the handler that receives it. It is a step of its sender all the same: that server has won
+// the term, has the entries, and has counted a majority for leaderCommit. This file judges that step if it has no line of its own.
+//
+// The request may be much older than its receipt, so it never narrows the present state of its sender.
+
+// judgeUnloggedSend checks the sender of the leader's request that s receives.
+func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
+	msg := &a.Message
+	isFromLeader := msg.Type == AppendEntriesRequest || msg.Type == HeartbeatRequest
+	if !isFromLeader || msg.From == Nil || msg.From == s.id {
+		return
+	}
+	sender := m.server(msg.From)
+	if m.isOrderedRun() {
+		m.senderHasWon(s, sender, msg)
+		m.senderHasCounted(s, sender, msg)
+	}
+	m.senderHasPrev(s, sender, msg)
+	if m.quiet {
+		return
+	}
+	mayBeBootstrapped := msg.Term <= m.Group.Profile.BootstrapTerm // the leader may have won with entries of its own term
+	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit && !mayBeBootstrapped {
+		m.AddFact(&Fact{Kind: Elected, Server: sender.id, Term: msg.Term, Index: index})
+	}
+	if msg.Commit > m.MaxCommit {
+		m.MaxCommit = msg.Commit
+		m.AddFact(&Fact{Kind: Committed, Server: sender.id, Term: msg.Term, Tip: Tip{Index: msg.Commit}, Index: msg.Commit})
+	}
+}
+
+// firstOfLeadersTerm returns the index of the first entry of its own term that a request names; 0 if it names none. The leader
+// has won with a log that ended before it.
+func (a *Action) firstOfLeadersTerm() uint64 {
+	if msg := &a.Message; msg.Has&logPlace == logPlace && msg.LogTerm == msg.Term {
+		return msg.LogIndex
+	}
+	for i := range a.Entries {
+		if a.Entries[i].Term == a.Message.Term {
+			return a.Entries[i].Index
+		}
+	}
+	return 0
+}
+
+// senderHasPrev checks the previous entry of a request against the log of its sender. A stale request is left alone, since its
+// sender may have built it after it had stepped down.
+func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
+	if msg.LogTerm == 0 || msg.Term < s.term.Lo.N {
+		return
+	}
+	own := m.leaderLog(msg.Term, msg.LogIndex)
+	if term, _ := m.Lineage.Term(own); term == 0 || term == msg.LogTerm {
+		return
+	}
+	if b := m.broken(SendsOwnLog, sender); b != nil {
+		b.Message = sprintf("leader %s of term %d sent %s entries that follow %s; its own log has %s there",
+			m.Name(sender.id), msg.Term, m.Name(s.id), position(msg.LogIndex, msg.LogTerm), m.TipText(own))
+		m.BecauseLeader(b, msg.Term)
+		b.Allowed = "a request that follows " + m.TipText(own)
+		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
+	}
+}
+
+// senderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
+func (m *Machine) senderHasWon(s, sender *server, msg *Message) {
+	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) {
+		return
+	}
+	var votes Set
+	if heard := m.answersIn(sender, msg.Term); heard != nil {
+		votes = heard.granted
+	}
+	votes.Add(sender.id)
+	for _, voter := range m.servers {
+		if voter != nil && voter.votedFor(sender.id, msg.Term) {
+			votes.Add(voter.id)
+		}
+	}
+	b := m.breaks(ElectionQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(votes) }))
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("server %s sent %s a request as leader of term %d; it has the votes of %s, which is not a majority of %s",
+		m.Name(sender.id), m.Name(s.id), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.configs[1])))
+	b.Allowed = sprintf("no AppendEntries until a majority has voted for %s in term %d", m.Name(sender.id), msg.Term)
+	m.finish(b, sprintf("receives a request of term %d", msg.Term), FieldPeer, FieldMessageTerm)
+}
+
+// votedFor reports whether s is proven to have voted for a candidate in a term, or its vote of that term is no longer remembered.
+func (s *server) votedFor(candidate ID, term uint64) bool {
+	if v, isProven := s.disk.vote(term); isProven {
+		return v.candidate == candidate
+	}
+	return s.disk.votes[len(s.disk.votes)-1].term > term
+}
+
+// senderHasCounted checks that a majority may have acknowledged a leaderCommit that no line has shown before. The receipt is not
+// yet among the answers, so a request cannot vouch for itself.
+func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
+	n := msg.Commit
+	heard := m.answersIn(sender, msg.Term)
+	if n <= m.MaxCommit || heard == nil || !m.showsCopies(msg) {
+		return
+	}
+	mayKnowMore := sender.anyAnswer || n <= sender.commit.Hi.N
+	if sender.hasLines && mayKnowMore {
+		return
+	}
+	run := m.Lineage.Run(m.Lineage.Find(msg.Term))
+	counted := n
+	if run.Rooted { // only an entry of its own term is counted
+		counted = max(n, run.Low)
+	}
+	held := heard.holders(counted)
+	held.Add(sender.id)
+	isOwnEntry := run.Rooted && n >= run.Low
+	if !isOwnEntry && m.Group.Implied&ImpliedCommits != 0 { // an earlier leader may have counted it, and told the sender without a line
+		counted = n
+		m.addLogsThatReach(&held, n)
+	}
+	b := m.breaks(CommitQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(held) }))
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("leader %s of term %d told %s that %d is committed; of the voters %s, only %s had entry %d by then",
+		m.Name(sender.id), msg.Term, m.Name(s.id), n, m.configText(m.Group.ConfigOf(s.configs[1])), m.setText(held), counted)
+	m.BecauseLeader(b, msg.Term)
+	m.becauseAnswered(b, sender)
+	b.Allowed = sprintf("a leaderCommit of at most %d", m.MaxCommit)
+	b.Help = "leaderCommit is the leader's commit index, and not the length of its log"
+	m.finish(b, sprintf("receives leaderCommit %d", n), FieldMessageCommit)
+}
+
+// showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
+func (m *Machine) showsCopies(request *Message) bool {
+	return m.Group.Implied&ImpliedCopies == 0 && (m.logs(conventions.FollowerLogs) || request.Entries > 0)
+}
+
+// addLogsThatReach adds the servers whose lines allow a log that reaches an index.
+func (m *Machine) addLogsThatReach(servers *Set, index uint64) {
+	for _, s := range m.servers {
+		if s != nil && s.hasLines && s.logs.reach(index) != Fails {
+			servers.Add(s.id)
+		}
+	}
+}
+
+// acceptsAfterPrev is the consistency check for a follower that acknowledges the log of a leader of whom little else is known.
+// That log has the previous entry of the leader's last request, so s must have it too.
+func (m *Machine) acceptsAfterPrev(s *server, answer *Message) {
+	r := s.leaderRequests.last(AppendEntriesRequest, answer.To, answer.Term)
+	namesPrevious := r != nil && r.LogTerm != 0 && r.LogIndex != 0
+	if !namesPrevious || r.LogIndex > answer.Match { // a lower answer belongs to an earlier request
+		return
+	}
+	logs, isShown := s.logs, s.logShownAt == m.ref
+	if !isShown {
+		logs = m.logsAfterPending(s)
+	}
+	hasPrev := logs.is(func(l *Log) Truth {
+		if isShown && l.End < r.LogIndex {
+			return Fails
+		}
+		return m.hasEntry(l, r.LogIndex, r.LogTerm)
+	})
+	if hasPrev != Fails {
+		return
+	}
+	if b := m.broken(PrevMatch, s); b != nil {
+		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s", m.Name(s.id), position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
+		m.becauseSent(b, r)
+		b.Allowed = sprintf("%s → %s reject", m.Name(s.id), m.Name(r.From))
+		m.finish(b, sprintf("acknowledges %d", answer.Match), FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldMessageResult)
+	}
+}

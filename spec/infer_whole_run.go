@@ -1,0 +1,135 @@
+package spec
+
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+
+// A whole run begins in the initial state of Raft, and has a line for every step; see [Group.WholeRun]. The user declares
+// that with --whole-run. This file uses it to check more strictly: each server starts empty, and nothing happens between two lines.
+// [Machine.applyDeclarations] runs before the step of any trace, and applies whatever was declared for it.
+
+// lastInitialTerm is the highest term in which a cluster may start. The paper starts in 0, and raft.tla in 1.
+const lastInitialTerm = 1
+
+// applyDeclarations applies what the author of a trace has declared, before the step of s is replayed.
+func (m *Machine) applyDeclarations(s *server, a *Action) {
+	g := m.Group
+	mayLackLines := m.reading != NothingMissing || m.gaps > 0 || a.Flags&OwnLinesLost != 0
+	switch {
+	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
+	case g.WholeRun && s.lastLine == 0:
+		m.startsEmpty(s)
+	case g.Complete && m.believes(ShowsSends|ShowsReceives):
+		m.joinsFirstElection(s, a)
+	}
+	if m.ofState {
+		m.prepareState(s, a)
+	}
+	m.followVoters(s, a)
+	if m.impliesMessages() {
+		m.followWrites(s, a)
+		m.implyRequests(s, a)
+	}
+	m.recallCommit(s, a)
+	if g.WholeRun && m.reading == NothingMissing {
+		m.takesOneStep(s, a)
+		m.appendsOnItsLines(s, a)
+	}
+}
+
+// startsEmpty gives s the initial state.
+func (m *Machine) startsEmpty(s *server) {
+	s.term = Range{Lo: Bound{0, m.by}, Hi: Bound{lastInitialTerm, m.by}}
+	s.commit, s.applied, s.commitBeforeRestart = exactly(0, m.by), exactly(0, m.by), 0
+	s.becomes(Follower, m.by)
+	s.vote = votedFor(Nil, m.by)
+	s.logs.set(Log{}, m.by)
+	s.disk.logs = s.logs
+	s.snapshot = snapshot{noneOfItsOwn: true}
+	s.anyRequest, s.anyAnswer = false, false
+}
+
+// joinsFirstElection rules out messages from before a complete trace, if that shows the first election of its cluster.
+func (m *Machine) joinsFirstElection(s *server, a *Action) {
+	msg := &a.Message
+	offersEmptyLog := a.sends(RequestVoteRequest) && msg.Has&MsgLogIndex != 0 && msg.LogIndex == 0
+	sawTimeout := s.timeoutTerm != 0 && s.timeoutTerm == msg.Term   // the trace has this candidacy from its start
+	isFirstTerm := m.leader == Nil && msg.Term <= lastInitialTerm+1 // nobody can have led before
+	switch {
+	case offersEmptyLog && sawTimeout && isFirstTerm:
+		m.sawFirstElection = true
+		s.commit.Hi = s.commit.Lo
+		s.anyRequest = false
+	case m.sawFirstElection && s.lastLine == 0 && a.Kind == Receive:
+		s.anyRequest = false
+		s.disk.logs = Logs{} // it has only those that later lines show
+	}
+}
+
+// takesOneStep checks what holds only because no step lies between two lines.
+func (m *Machine) takesOneStep(s *server, a *Action) {
+	heardOfTerm := s.term.exact() && s.highestTermReceived.N >= s.term.Lo.N && s.highestTermReceived.N != Any
+	followedIntoTerm := heardOfTerm && s.role == UnknownRole && !s.vote.is(s.id)
+	if followedIntoTerm && s.roles.has(Follower) && !m.impliesMessages() { // an election of its own would have a line
+		s.becomes(Follower, s.term.Lo.By)
+	}
+	resigns := a.Kind == BecomeFollower && a.Before.Role == Leader
+	hasOtherRole := s.role == Follower || s.role == Candidate
+	if resigns && hasOtherRole {
+		s.roles = only(s.role)
+		m.needsRole(s, Leader, RoleGraph, "resigns")
+		a.Before.Role = s.role // the name of the step has only implied the other role
+	}
+	if a.Kind == Timeout && m.leadsUntilTimeout(s, a) {
+		s.roles = only(Leader)
+	}
+	if a.Kind != Timeout || a.After.CurrentTerm <= s.term.Lo.N+1 {
+		return
+	}
+	m.mayEnter(s)
+	term, hi := a.After.CurrentTerm, s.term.Hi
+	if b := m.breaks(TermIncrements, s, s.term.reaches(term-1)); b != nil {
+		b.Message = sprintf("server %s became Candidate in term %d; its term was at most %d, and an election raises it by one", m.Name(s.id), term, hi.N)
+		m.because(b, hi.By, sprintf("term %d", hi.N))
+		b.Allowed = sprintf("becoming Candidate of term %d", hi.N+1)
+		m.finish(b, sprintf("becomes candidate of term %d", term), FieldAction, FieldTerm)
+	}
+}
+
+// leadsUntilTimeout reports whether s still leads when it begins an election. Stepping down within its term would have a line.
+// Only the message of a later term ends a leadership without one, and the election then has a term above that.
+func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
+	term := s.term.Lo.N
+	if s.role != Leader || !s.leads() || timeout.Before.Has&HasRole != 0 {
+		return false
+	}
+	if !m.believes(ShowsRestart) { // it may have come back as a follower
+		return false
+	}
+	if timeout.After.Has&HasTerm != 0 {
+		return timeout.After.CurrentTerm == term+1
+	}
+	return s.highestTermReceived.N <= term
+}
+
+// appendsOnItsLines keeps the log of a leader from growing on a step that appends nothing. Its first entry may belong to
+// its election, and a program may log an entry after it has sent it.
+func (m *Machine) appendsOnItsLines(s *server, a *Action) {
+	if a.Kind == ClientRequest || a.Kind == ChangeConfiguration {
+		showsEnd := len(a.Entries) > 0 || a.After.Has&HasLastIndex != 0
+		if !showsEnd || a.Flags&Tentative != 0 {
+			m.learn(conventions.LeaderIndexes, false)
+		}
+	}
+	l, one := s.logs.one()
+	if !one || !s.leads() || m.Group.Implied&ImpliedCommits != 0 {
+		return
+	}
+	if endsInOwnTerm := l.whole() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {
+		return
+	}
+	l.Led = s.term.Lo.N
+	actsOnCommit := a.Kind == AdvanceCommitIndex || a.Kind == Apply || a.Kind == Acknowledge
+	usesLog := a.Kind == Send || actsOnCommit
+	if usesLog && !m.hidesAppends() {
+		l.Led = 0
+	}
+}

@@ -1,0 +1,66 @@
+package spec
+
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+
+// This file infers the log of a new leader from the start of its election, since many traces show it only there or in the request
+// for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has
+// that log, whatever lines are missing.
+
+// noteCandidacy remembers the log with which a server campaigns, if the line shows it. s is the server that wrote the line.
+func (m *Machine) noteCandidacy(s *server, a *Action) {
+	msg := &a.Message
+	showsOffer := msg.Has&MsgTerm != 0 && msg.Has&MsgLogIndex != 0
+	if a.Kind == Timeout { // it may have campaigned in this term before a crash, with another log
+		s.stood = offered{}
+	}
+	switch {
+	case m.quiet || m.Group.Profile.SignedCommits: // there, a candidate offers only a part of its log
+	case a.After.Has&HasLastIndex != 0 && s.role == Candidate && s.term.exact():
+		s.stood = offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by}
+	case !showsOffer:
+	case a.Kind == Send && msg.Type == RequestVoteRequest:
+		m.noteLogInRequest(s, msg)
+	case a.Kind == Receive && msg.Type == RequestVoteRequest && m.believesVoters():
+		m.noteLogInRequest(m.server(msg.From), msg)
+	case a.grantsVote() && m.believesVoters():
+		m.noteLogInRequest(m.server(msg.To), msg)
+	}
+}
+
+// believesVoters reports whether this reading takes a candidate's log from the line of a voter. Outside the native format,
+// the keys on such a line may be the voter's own, so they prove no violation.
+func (m *Machine) believesVoters() bool { return m.Group.Recorded || m.reading == NothingMissing }
+
+// noteLogInRequest takes the log of a candidate from a message of its election, unless that is known already.
+func (m *Machine) noteLogInRequest(candidate *server, msg *Message) {
+	mayBeFromBeforeCrash := candidate.startedAt != 0 && candidate.disk.crashedIn >= msg.Term
+	if candidate.stood.term < msg.Term && !mayBeFromBeforeCrash {
+		candidate.stood = offered{msg.Term, msg.LogIndex, msg.LogTerm, m.by}
+	}
+}
+
+// candidateLog returns the log with which s has begun the election that it wins, or nil if that is not known.
+func (m *Machine) candidateLog(s *server) *offered {
+	if s.stood.term == 0 || !s.term.is(s.stood.term) {
+		return nil
+	}
+	// A crash may take the term, so that s catches up and campaigns in it again. All lines about that would have to be missing.
+	mayHaveCampaignedAgain := m.Group.Profile.mayForgetTerm() || m.action.shows(HasLastIndex)
+	if mayHaveCampaignedAgain && m.reading != NothingMissing && !m.logs(conventions.Restarts) {
+		return nil
+	}
+	return &s.stood
+}
+
+// winsWithCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.
+func (m *Machine) winsWithCandidateLog(s *server) {
+	stood := m.candidateLog(s)
+	if stood == nil {
+		return
+	}
+	if s.logs.any && !m.action.shows(HasLastIndex) && m.keepLogs(s, stood.lastIndex, stood.lastTerm) {
+		s.mayAppend(0)
+		s.logs.by = stood.by
+	}
+	m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: stood.term, Index: stood.lastIndex + 1, Earlier: stood.by.Ref, Peer: stood.by.server()})
+}

@@ -1,0 +1,171 @@
+package spec
+
+// This file defines what the machine knows of one server's log. A trace does not show when a follower handles a request, so a
+// server has a small set of possible logs. 9@4 means entry 9, written in term 4.
+
+// Log is one possible log of a server. Usually it is fully known: Base is the last entry and End its index. Otherwise
+// the entries after Base are unknown. For example, Base 5@2 and End 9 is a log of nine entries, of which the first
+// five are known.
+type Log struct {
+	Base Tip
+	End  uint64 // the index of its last entry; Any if that is not known
+
+	// Least, if not 0, says that the log may end earlier than End, but holds everything before Least. This happens while
+	// a server appends the entries of a request one by one.
+	Least uint64
+
+	// Led, if not 0, is a term in which the server may have appended more entries as leader. Any means that the term is
+	// unknown.
+	Led uint64
+}
+
+// wholeLog is the log that ends with t.
+func wholeLog(t Tip) Log { return Log{Base: t, End: t.Index} }
+
+// whole reports whether all of l is known.
+func (l *Log) whole() bool { return l.Base.Index == l.End && (l.Base.Run != 0 || l.End == 0) }
+
+// reaches notes that l holds everything up to an index.
+func (l *Log) reaches(index uint64) {
+	if l.Least != 0 && l.Least <= index {
+		l.Least = index + 1
+		if l.Least > l.End {
+			l.Least = 0
+		}
+	}
+}
+
+// maxLogs is how many possible logs are tracked per server.
+const maxLogs = 8
+
+// Logs is the set of the logs that a server may have by now. A follower that has
+// received entries has two: with them and without them, since it may ignore any
+// message, or act on it later.
+type Logs struct {
+	of  [maxLogs]Log
+	n   int
+	any bool // it may have any log; of is empty then
+	by  Mark // the line that added to the set or narrowed it
+}
+
+func anyLog(by Mark) Logs { return Logs{any: true, by: by} }
+
+func (ls *Logs) all() []Log { return ls.of[:ls.n] }
+
+// one returns the log if only one is possible.
+func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
+
+// add adds a log to the set. If the set overflows, any log becomes possible.
+func (ls *Logs) add(l Log) {
+	for i := range ls.n {
+		o := &ls.of[i]
+		sameEntries := o.End == l.End && o.Base == l.Base
+		if sameEntries && o.Least == l.Least && o.Led == l.Led {
+			return
+		}
+	}
+	if ls.any || ls.n == maxLogs {
+		ls.n = 0
+		ls.any = true
+		return
+	}
+	o := &ls.of[ls.n] // field by field, which is faster than a copy of what was just written
+	o.Base = l.Base
+	o.End = l.End
+	o.Least = l.Least
+	o.Led = l.Led
+	ls.n = ls.n + 1
+}
+
+// set narrows the set to one log.
+func (ls *Logs) set(l Log, by Mark) {
+	if ls.n != 1 || ls.of[0] != l {
+		ls.of[0] = l
+		ls.n = 1
+		ls.any = false
+		ls.by = by
+	}
+}
+
+// own reports whether the server may have appended entries of a term to l as leader.
+func (l *Log) own(term uint64) Truth {
+	mayBeThatTerm := term == 0 || l.Led == Any || l.Led == term
+	if l.Led != 0 && mayBeThatTerm {
+		return Unknown
+	}
+	return Fails
+}
+
+// hasEntry reports whether l has an entry of a term at an index.
+func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
+	switch {
+	case index > l.End:
+		return l.own(term)
+	case index > l.Base.Index:
+		if last, ok := m.Lineage.Term(l.Base); ok && term < last {
+			return Fails // terms never fall along a log
+		}
+		return Unknown
+	case m.Lineage.Covers(l.Base.Run, index):
+		return Is(m.Lineage.runs[l.Base.Run].Term == term)
+	}
+	return m.Lineage.HasTerm(l.Base, index, term)
+}
+
+// holds reports whether l has the entry t and everything before it.
+func (m *Machine) holds(l *Log, t Tip) Truth {
+	switch {
+	case t.Index == 0:
+		return Holds
+	case t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
+		// The fast path: t is in the last run of l.
+		return Holds
+	case t.Index > l.End && l.Led != Any: // past the end: only its own appends as leader can get there
+		term, _ := m.Lineage.Term(t)
+		return l.own(term)
+	case t.Run == 0:
+		return Unknown
+	case t.Index <= l.Base.Index:
+		return m.Lineage.Same(l.Base, t, t.Index)
+	case l.Base.Run != 0 && m.Lineage.Same(l.Base, t, l.Base.Index) == Fails: // t is in the unknown part, but the known part already differs
+		return Fails
+	}
+	return Unknown
+}
+
+// is tests every possible log. It returns their common result, or Unknown if they disagree.
+func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
+	for i := range ls.all() {
+		t := is(&ls.of[i])
+		if i > 0 && t != truth {
+			return Unknown
+		}
+		truth = t
+	}
+	return truth
+}
+
+// reach reports whether the log ends at an index or later.
+func (ls *Logs) reach(index uint64) Truth {
+	return ls.is(func(l *Log) Truth {
+		if l.End == Any || index > l.End && l.Led != 0 {
+			return Unknown
+		}
+		return Is(index <= l.End)
+	})
+}
+
+// leaderLog returns the log of the leader of a term up to an index, as far as it is known.
+func (m *Machine) leaderLog(term, index uint64) Tip {
+	t := Tip{index, m.Lineage.Find(term)}
+	if !m.Lineage.Covers(t.Run, index) { // the entry is from an earlier term
+		t, _ = m.Lineage.Branch(t.Run, index)
+	}
+	return t
+}
+
+// lastTerm returns the term of the last entry that l certainly holds; 0 if it is not known.
+func (m *Machine) lastTerm(l *Log) uint64 {
+	term, _ := m.Lineage.Term(l.Base)
+	return term
+}

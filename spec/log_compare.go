@@ -1,0 +1,318 @@
+package spec
+
+import "slices"
+
+// This file compares what a line shows of a log, such as "it ends at 9@4", with the logs that its server may have (see log.go). It
+// keeps those that fit. If none does, log_breach.go reports why.
+
+// claimLog checks the claim of a line about the end of the log of s.
+func (m *Machine) claimLog(s *server, c *State) {
+	// The last entry cannot be from a future term. And a candidate cannot have one from its own term, because only the
+	// winner writes those.
+	term := c.lastTerm()
+	switch {
+	case term < s.term.Lo.N:
+	case term > s.term.Hi.N:
+		m.entryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
+	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
+		if m.Group.OfStates {
+			m.reportCandidateWithEntry(s, c)
+			break
+		}
+		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
+	}
+	if m.showsDeposedLeader(s) {
+		m.keepsOwnLog(s)
+	}
+	m.logEnds(s, c.LastIndex, term, nil)
+	if term == 0 && c.Has&HasLastTerm != 0 {
+		m.endsInTermZero(s, c.LastIndex, AppendNeedsRequest)
+	}
+	s.logShownAt = m.ref
+	isStateOfLeader := m.ofState && c.Role == Leader
+	switch { // everything it appended as leader is visible now
+	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
+		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
+	case s.roles.has(Leader):
+		s.mayAppend(s.knownTerm())
+		m.logEndsAt(s, c.LastIndex)
+	default:
+		s.mayAppend(0)
+	}
+}
+
+// logEnds checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
+// from a vote request. If it is nil, the rules about log changes apply.
+func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
+	if s.snapshot.loading && m.stillLoading(s, index, term) {
+		return
+	}
+	s.logEndTerm = s.term.Lo.N
+	// A server that has committed 7 must not show a log that ends at 6.
+	if index < s.commit.Lo.N && rule == nil && !m.mayCutAsLeader(s, index) {
+		m.cutsCommitted(s, index, term)
+	}
+	l, one := s.logs.one()
+	// The common case: the log ends where it did before.
+	sameEnd := one && l.End == index && l.Base.Index == index
+	if sameEnd && (term == 0 || m.lastTerm(l) == term) {
+		l.Least = 0
+		return // as before
+	}
+	was := s.logs.of[0] // the log last shown; the others may have followed from it
+	choices := s.logs.n
+	if m.hasTaken(s, index, term) || m.keepLogs(s, index, term) {
+		// The request that brought these entries may have a send but no receipt.
+		for i := 0; m.deliversOnSend() && i < len(s.leaderRequests.of); i++ {
+			if r := &s.leaderRequests.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
+				m.dependsOnDelivery(s, r.by)
+			}
+		}
+		m.logMoved(s, &was, choices, index)
+		return
+	}
+	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
+	// yet.
+	if vote := s.vote; s.roles != only(Leader) && m.restartedInTerm(s) {
+		s.vote = vote
+		if m.keepLogs(s, index, term) {
+			return
+		}
+	}
+	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
+	took := m.wrongLog(s, index, term, rule)
+	if term != 0 {
+		took = m.saw(index, term)
+	}
+	if took.Run == 0 {
+		took = Tip{}
+	}
+	s.logs.set(Log{Base: took, End: index}, m.by)
+}
+
+// mayCutAsLeader reports whether a short log is left to Leader Append-Only, which reports a leader whose longer log is known. A
+// leader may also log a write after it has committed later entries, because others have stored them first.
+func (m *Machine) mayCutAsLeader(s *server, index uint64) bool {
+	if !s.leads() {
+		return false
+	}
+	l := &s.logs.of[0]
+	isKnownLonger := s.logs.n > 0 && l.whole() && index < l.End
+	return isKnownLonger || !m.action.shows(HasLastIndex)
+}
+
+// hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of
+// s to that one and returns true.
+func (m *Machine) hasTaken(s *server, index, term uint64) bool {
+	l := &s.logs.of[0]
+	next := &s.logs.of[1]
+	// There must be exactly two logs: one before the request, and one after it that ends with index@term.
+	if s.logs.n != 2 || l.End >= index || l.Led != 0 {
+		return false
+	}
+	endsThere := next.End == index && next.whole()
+	if !endsThere || term != 0 && m.lastTerm(next) != term {
+		return false
+	}
+	*l = wholeLog(next.Base)
+	s.logs.n = 1
+	s.logs.by = m.by
+	m.mayBeOnDisk(s)
+	return true
+}
+
+// keepLogs narrows the logs of s to those that may end with index@term.
+func (m *Machine) keepLogs(s *server, index, term uint64) bool {
+	leads := s.leads()
+	return m.keep(s, func(l *Log) bool { return m.ends(l, index, term, leads) })
+}
+
+// ends narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
+// leader's log may have grown; leads means that the server certainly was the leader.
+func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
+	grewAsLeader := index > l.End && l.Led != 0
+	ledUnknownTerm := l.Led == Any || term == 0 && !leads
+	switch {
+	case l.End == Any && index >= l.Base.Index: // the end was unknown
+		l.End = index
+	case grewAsLeader && ledUnknownTerm:
+		// It may have appended entries as leader, but only this line can say in which term.
+		l.End = index
+		if term != 0 {
+			l.Base = m.saw(index, term)
+		}
+		return true
+	case grewAsLeader && (term == 0 || term == l.Led):
+		// It has appended entries as leader of term Led: with Led 3, 5@2 grows to 8@3.
+		*l = Log{Base: Tip{Index: index, Run: m.Lineage.Open(l.Led)}, End: index, Led: l.Led}
+		return true
+	case index < l.End && l.Least != 0 && index+1 >= l.Least:
+		// The line shows the log halfway through a request, or after a crash. Cut l at index.
+		l.End = index
+		l.Least = 0
+		if index >= l.Base.Index {
+			break
+		}
+		at, ok := m.Lineage.At(l.Base, index)
+		*l = (Log{Base: at, End: index})
+		if !ok {
+			l.Base = Tip{}
+		}
+	case index != l.End:
+		return false
+	}
+	// The index fits. Now compare the term, or learn it if it was unknown.
+	l.Least = 0
+	if term == 0 || index == 0 {
+		return true
+	}
+	has := m.hasEntry(l, index, term)
+	if has == Unknown {
+		l.Base = m.saw(index, term)
+	}
+	return has != Fails
+}
+
+// keep narrows the logs of s to those that fit. It tries the current ones first, then those that result from handling
+// pending requests late. If none fits, it changes nothing and returns false.
+func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
+	if m.narrow(s, &s.logs, fit) {
+		return true
+	}
+	if m.showsDeposedLeader(s) { // handling the request would have ended its term
+		return false
+	}
+	// If this line shows the end of the log, a pending request cannot have changed that.
+	late := m.logsAfterPending(s)
+	shown := s.logShownAt == m.ref
+	end := s.logs.of[0].End
+	return m.narrow(s, &late, func(l *Log) bool {
+		if !shown {
+			return fit(l)
+		}
+		return m.ends(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
+	})
+}
+
+// narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
+func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
+	logs := from.all()
+	moved := from != &s.logs || from.any
+	// "Any log" is tried as one log with an unknown end, which fit can fill in.
+	if from.any {
+		m.open[0] = Log{End: Any}
+		if s.roles.has(Leader) {
+			m.open[0].Led = s.knownTerm()
+		}
+		logs = m.open[:]
+	}
+	n := 0
+	l := &m.tried
+	for i := range logs {
+		*l = logs[i]
+		if !fit(l) {
+			moved = true
+			continue
+		}
+		moved = moved || *l != logs[i]
+		if !slices.Contains(s.logs.of[:n], *l) {
+			s.logs.of[n] = *l // n <= i, so no unread log is overwritten
+			n++
+		}
+	}
+	if n == 0 {
+		return false
+	}
+	s.logs.n = n
+	s.logs.any = false
+	if moved {
+		s.logs.by = m.by
+		m.mayBeOnDisk(s)
+	}
+	return true
+}
+
+// logMoved counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
+// first of the logs that s may have had, and choices is their number; 0 means any log.
+func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
+	m.logsMoved++
+	l, one := s.logs.one()
+	m.followConfig(s)
+	switch {
+	case choices == 0 || !one:
+		m.decide(AppendNeedsRequest, Unknown)
+		return
+	case s.leads() && index > old.End:
+		m.decide(LeaderEntryTerm, Holds)
+		m.noteNewerEntry(s, index)
+		m.grew(old, l, choices == 1)
+	case s.leads():
+	case index > old.End && l.Led != 0: // it may have appended them itself as leader
+		m.decide(AppendNeedsRequest, Unknown)
+	case index > old.End:
+		m.decide(PrevMatch, Holds)
+		m.decide(AppendNeedsRequest, Holds)
+	case index < old.End:
+		m.decide(TruncateNeedsConflict, Holds)
+		m.decide(TruncateAtConflict, Holds)
+	}
+	m.decide(TruncateKeepsCommitted, Is(index >= s.commit.Lo.N))
+}
+
+// grew records in the lineage that a leader's log grew from old to l. sure is false if it may have had another log.
+func (m *Machine) grew(old, l *Log, sure bool) {
+	if l.Led == 0 || l.Led == Any || l.Base.Run == 0 {
+		return
+	}
+	// These are the first entries of its term, so the term's run begins right after the old log.
+	if sure && old.whole() && old.Base.Run != l.Base.Run {
+		m.extend(old.Base, l.Led)
+	}
+	r := m.Lineage.Run(l.Base.Run)
+	if r.Low == 0 {
+		r.Low = l.End
+	} else {
+		r.End = max(r.End, l.End)
+	}
+}
+
+// claimEntryTerm checks the claim that s has an entry of a term at an index.
+func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
+	if l, one := s.logs.one(); one {
+		has := m.hasEntry(l, index, term)
+		wentOnAppending := has == Unknown && l.Led == term && index > l.End
+		if wentOnAppending && m.lastTerm(l) == term {
+			l.Base = m.saw(index, term)
+			l.End = index
+			s.logs.by = m.by
+			has = Holds
+			m.mayBeOnDisk(s)
+		}
+		if has == Holds {
+			l.reaches(index)
+			m.decide(rule, Holds)
+			return
+		}
+	}
+	truth := Holds
+	if s.logs.any {
+		truth = Unknown
+	}
+	// Drop the logs that cannot have the entry. A log that is unknown at that index learns it.
+	if !m.keep(s, func(l *Log) bool {
+		t := m.hasEntry(l, index, term)
+		if t == Unknown && index > l.Base.Index {
+			l.Base = m.saw(index, term)
+			l.End = max(l.End, index)
+		}
+		l.reaches(index)
+		return t != Fails
+	}) {
+		m.wrongEntry(s, index, term, rule)
+		return
+	}
+	m.decide(rule, truth)
+	if l, one := s.logs.one(); one {
+		m.Lineage.Learn(l.Base, index, term, m.ref)
+	}
+}

@@ -1,0 +1,170 @@
+package spec
+
+import "slices"
+
+// This file checks the requests that a leader sends after it has stepped down; see [Profile.SendsAfterStepDown]. Such a request is
+// merely a delayed message if the server could have built it while it led. An entry or a commit index that it has learned since is
+// dangerous, because the receiver may still be in the old term.
+
+// leadership is the most that a server may have known while it led a term; see [Profile.SendsAfterStepDown].
+type leadership struct {
+	term   uint64
+	commit Bound    // its highest commit index
+	match  []uint64 // by ID: the highest acknowledged index
+}
+
+// maxLeaderships is for how many of its terms the late requests of a server are checked.
+const maxLeaderships = 4
+
+// beginsToLead records what s may know to be committed when it is elected.
+func (m *Machine) beginsToLead(s *server) {
+	if !m.Group.Profile.SendsAfterStepDown || !s.term.exact() {
+		return
+	}
+	commit := max(s.commit.Hi.N, s.commitBeforeRestart)
+	if l, one := s.logs.one(); one && l.Led == 0 {
+		commit = min(commit, l.End)
+	}
+	s.leaderships = append(s.leaderships[max(0, len(s.leaderships)+1-maxLeaderships):], leadership{term: s.term.Lo.N, commit: Bound{commit, m.by}})
+}
+
+// leadership returns that of a term, or nil if it is not known.
+func (s *server) leadership(term uint64) *leadership {
+	for i := range slices.Backward(s.leaderships) {
+		if s.leaderships[i].term == term {
+			return &s.leaderships[i]
+		}
+	}
+	return nil
+}
+
+// mayHaveCounted raises the commit index that s may have reached as leader of its term.
+func (s *server) mayHaveCounted(n uint64, by Mark) {
+	s.commit.upTo(n, by)
+	s.countedCommit = max(s.countedCommit, n)
+	if led := s.leadership(s.term.Lo.N); led != nil {
+		led.commit.raise(n, by)
+	}
+}
+
+// mayEndLeadership records what leader s has committed and heard so far.
+func (s *server) mayEndLeadership() {
+	led := s.leadership(s.term.Lo.N)
+	if led == nil {
+		return
+	}
+	led.commit.raise(max(s.commit.Lo.N, s.snapshot.covers.Lo.N, s.commitFromVotes), s.commit.Lo.By)
+	for id := range s.match {
+		if id == len(led.match) {
+			led.match = append(led.match, 0)
+		}
+		led.match[id] = max(led.match[id], s.match[id].Hi.N)
+	}
+}
+
+// showsDeposedLeader reports whether the line shows s as leader, although the request of a later leader waits in its queue.
+func (m *Machine) showsDeposedLeader(s *server) bool {
+	return m.ignoresSuccessor(s) && m.action.After.Role == Leader
+}
+
+// keepsOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has
+// every entry of its own term, and none of a later one.
+func (m *Machine) keepsOwnLog(s *server) {
+	term := s.term.Lo.N
+	newest := m.leaderLog(term, m.Lineage.Run(m.Lineage.Find(term)).End)
+	m.narrow(s, &s.logs, func(l *Log) bool {
+		l.reaches(newest.Index)
+		return m.lastTerm(l) <= term && m.holds(l, newest) != Fails
+	})
+}
+
+// sendsLate checks a leader's request that s sends after it has stepped down.
+func (m *Machine) sendsLate(s *server, msg *Message) {
+	if index, term := m.entryOfSuccessor(msg); term != 0 {
+		m.reportLate(s, "entry "+position(index, term), "its log did not have that entry while it led", Bound{})
+		return
+	}
+	led := s.leadership(msg.Term)
+	if led != nil && s.term.Lo.N == msg.Term {
+		m.countAcknowledgements(s)
+	}
+	if led == nil || led.commit.N == Any {
+		m.decide(lateRequestFromOwnTerm, Unknown)
+		return
+	}
+	match := uint64(0)
+	if int(msg.To) < len(led.match) {
+		match = led.match[msg.To]
+	}
+	const limit = "it had committed at most %d while it led"
+	lacksConsistencyCheck := msg.Type == HeartbeatRequest && msg.Has&MsgLogIndex == 0
+	switch {
+	case msg.Type == InstallSnapshotRequest && msg.LogIndex > led.commit.N:
+		m.reportLate(s, sprintf("a snapshot up to %d", msg.LogIndex), sprintf(limit, led.commit.N), led.commit)
+	case msg.Commit > led.commit.N:
+		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf(limit, led.commit.N), led.commit)
+	case lacksConsistencyCheck && msg.To != s.id && msg.Commit > match:
+		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf("%s had acknowledged only %d", m.Name(msg.To), match), Bound{})
+	default:
+		m.decide(lateRequestFromOwnTerm, Holds)
+	}
+}
+
+// entryOfSuccessor returns an entry in a request that the leader of its term cannot have had; term 0 if there is none.
+func (m *Machine) entryOfSuccessor(msg *Message) (index, term uint64) {
+	previous, known := m.Lineage.Term(m.leaderLog(msg.Term, msg.LogIndex))
+	namesPrevious := msg.LogIndex > 0 && msg.LogTerm != 0
+	differs := known && namesPrevious && msg.LogTerm != previous
+	switch {
+	case differs || msg.LogTerm > msg.Term:
+		return msg.LogIndex, msg.LogTerm
+	case msg.LastTerm > msg.Term:
+		return msg.LogIndex + msg.Entries, msg.LastTerm
+	}
+	return m.foreignEntry(m.action)
+}
+
+// reportLate reports what a late request carries, and why s cannot have had that as leader.
+func (m *Machine) reportLate(s *server, what, why string, commit Bound) {
+	b, msg := m.broken(lateRequestFromOwnTerm, s), &m.action.Message
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("server %s sent %s a request of term %d with %s after it had stepped down; %s", m.Name(s.id), m.Name(msg.To), msg.Term, what, why)
+	m.BecauseLeader(b, msg.Term)
+	m.because(b, commit.By, sprintf("commit at most %d", commit.N))
+	b.Allowed = sprintf("a request that it could have built while it led term %d", msg.Term)
+	b.Help = "read the term, the entries and the commit index of a request together, and only while leading"
+	m.finish(b, "sends "+what, FieldMessageTerm, FieldMessageIndex, FieldMessageCommit)
+}
+
+// sentAfterStepDown reports whether a message may be left over from an earlier leadership or candidacy; see
+// [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
+func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
+	past := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
+	switch msg.Type {
+	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
+		steppedDown := past || s.is(Leader) != Holds
+		return steppedDown && m.mayHaveLed(s, msg.Term)
+	case RequestVoteRequest:
+		if v, proven := s.disk.vote(msg.Term); past {
+			return !proven || v.candidate == s.id
+		}
+		// It may have campaigned in its current term, and the election is over.
+		if msg.Term != s.term.Lo.N || !s.vote.may(s.id) {
+			return false
+		}
+		return !s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil
+	}
+	return false
+}
+
+// mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.
+func (m *Machine) mayHaveLed(s *server, term uint64) bool {
+	if leader := m.leaderOf(term); leader != Nil {
+		return leader == s.id
+	}
+	unseen := term <= s.unseenLeaderTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
+	over := term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id)
+	return unseen && over
+}

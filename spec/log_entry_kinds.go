@@ -1,0 +1,78 @@
+package spec
+
+// This file remembers which recent entries are commands or signatures. With [Profile.AppliesCommandsOnly], a state machine may
+// skip a no-op but never a command. With [Profile.SignedCommits], elections compare the last signatures.
+
+// maxKindSearch is how many entries are searched for one of a kind. It bounds the work for a damaged index.
+const maxKindSearch = 1 << 10
+
+// rememberKind records the kind of the entry t, which a line of s shows.
+func (m *Machine) rememberKind(s *server, t Tip, kind EntryKind) {
+	p := &m.Group.Profile
+	maySkip := p.AppliesCommandsOnly || m.impliesMessages() // a later line may show that no-ops are not applied
+	mustBeApplied := kind == Command && maySkip
+	countsInElections := kind == Signature && p.SignedCommits
+	if mustBeApplied || countsInElections {
+		m.Remember(&m.kinds, t, uint64(kind), m.ref, s.id)
+	}
+}
+
+// lastOfKind returns the last entry of a log after an index that is known to be of a kind, or nil.
+func (m *Machine) lastOfKind(log Tip, after uint64, kind EntryKind) *content {
+	for index := log.Index; index > after && log.Index-index < maxKindSearch; index-- {
+		t, _ := m.Lineage.At(log, index)
+		if e := m.kinds.at(t); e != nil && e.hash == uint64(kind) {
+			return e
+		}
+	}
+	return nil
+}
+
+// skipsCommand reports whether the state machine of s would have to skip a known command to reach an index, which breaks the rule.
+// what describes the current step for the message. It is a format, in which %d stands for the step's own index.
+func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string) bool {
+	if index <= s.applied.Hi.N || m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 {
+		return false
+	}
+	log, known := m.committedLog(s, index)
+	skipped := m.lastOfKind(log, s.applied.Hi.N, Command)
+	if !known || skipped == nil {
+		return false
+	}
+	if b := m.broken(rule, s); b != nil {
+		what = sprintf(what, m.action.Index)
+		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, skipped.index, s.applied.Hi.N)
+		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", skipped.index))
+		b.Allowed = sprintf("applying entry %d first", skipped.index)
+		b.About = "skipped command"
+		m.finish(b, what, FieldEntryIndex, FieldApplied)
+	}
+	return true
+}
+
+// committedLog returns the entry at an index up to which the step of s needs its log to be committed. If that log is unknown,
+// the entry on the line says what comes before it, and so does any server's commit.
+func (m *Machine) committedLog(s *server, index uint64) (at Tip, known bool) {
+	if at, known = m.entryAt(s, index); known {
+		return at, true
+	}
+	log := Tip{m.stated.index, m.stated.run}
+	if a := m.action; a.Term != 0 {
+		log = Tip{a.Index, m.Lineage.Find(a.Term)}
+	}
+	if log.Run == 0 || log.Index < index {
+		return Tip{}, false
+	}
+	return m.Lineage.At(log, index)
+}
+
+// lastSignature returns the index of the last entry that is known to count for s in an election, if its log is l.
+func (m *Machine) lastSignature(s *server, l *Log) uint64 {
+	if s.committableIndex != 0 {
+		return s.committableIndex
+	}
+	if e := m.lastOfKind(l.Base, 0, Signature); e != nil {
+		return e.index
+	}
+	return 0
+}

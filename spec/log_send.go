@@ -1,0 +1,145 @@
+package spec
+
+// This file checks the messages of replication when they are sent (Raft §5.3). A leader sends only entries that it has, and no
+// higher commit index than its own. A follower acknowledges only entries that match its leader's.
+
+// sendsAsLeader checks AppendEntries, heartbeats and snapshots.
+func (m *Machine) sendsAsLeader(s *server, msg *Message) {
+	if s.role == Leader && s.roles.has(Leader) {
+		m.decide(AppendFromLeader, Holds)
+	} else {
+		m.needsLeader(s, AppendFromLeader, sent[msg.Type])
+	}
+	m.leads(s.id, msg.Term)
+	if msg.Has&MsgLeaderMatch != 0 {
+		m.keepsMatch(s, msg.To, msg)
+	}
+	switch {
+	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex+msg.Entries > 0:
+		m.sendsEntries(s, msg)
+	case msg.Type == InstallSnapshotRequest && msg.Has&MsgLogIndex != 0 && msg.LogIndex > 0:
+		m.restsOnCommit(s, msg.LogIndex, SnapshotCommitted)
+		if msg.Has&MsgLogTerm != 0 && msg.LogTerm != 0 {
+			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SnapshotTerm)
+		}
+	}
+	if msg.Has&MsgCommit == 0 {
+		return
+	}
+	if msg.Type == HeartbeatRequest && msg.To != s.id {
+		m.heartbeatWithinMatch(s, msg)
+	}
+	if m.action.shows(HasCommit) {
+		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
+	} else { // the line shows no commit index, so infer it from leaderCommit
+		m.commitsAtLeast(s, msg.Commit, SendsOwnCommit)
+	}
+}
+
+// sendsEntries checks that the entries which a request names are in the log of s.
+func (m *Machine) sendsEntries(s *server, msg *Message) {
+	names := func(index, term uint64) {
+		if term > msg.Term && m.ignoredRequests(s, index, term) {
+			m.wrongEntry(s, index, term, SendsOwnLog)
+		}
+		m.claimEntryTerm(s, index, term, SendsOwnLog)
+	}
+	if msg.LogIndex > 0 {
+		names(msg.LogIndex, msg.LogTerm)
+		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
+			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
+		}
+	}
+	m.entriesInRow(s, m.action)
+	end := msg.LogIndex + msg.Entries
+	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
+		names(end, msg.LastTerm)
+	}
+	if truth := m.reaches(s, end); truth == Fails {
+		m.wrongEntry(s, end, 0, SendsWithinLog)
+	} else {
+		m.decide(SendsWithinLog, truth)
+	}
+}
+
+// reaches reports whether the log of s, a leader, reaches an index. It may have grown since a
+// line has shown it, unless the current one does.
+func (m *Machine) reaches(s *server, index uint64) Truth {
+	switch a := m.action; {
+	case a.After.Has&HasLastIndex != 0:
+		return Is(index <= a.After.LastIndex)
+	case a.Before.Has&HasLastIndex != 0:
+		return Is(index <= a.Before.LastIndex)
+	}
+	return s.logs.reach(index)
+}
+
+// heartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
+// prevLogIndex to protect the receiver.
+func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
+	acknowledgedUnseen := s.anyAnswer || msg.Commit < s.newerEntryIndex
+	if acknowledgedUnseen || m.mayHaveUnseenRequest(s) || msg.Has&MsgLogIndex != 0 {
+		return
+	}
+	k := s.matchOf(msg.To).Hi
+	if b := m.breaks(SendsOwnCommit, s, Is(msg.Commit <= k.N)); b != nil {
+		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d", m.Name(s.id), m.Name(msg.To), msg.Commit, m.Name(msg.To), k.N)
+		m.because(b, k.By, sprintf("matchIndex of %s is %d", m.Name(msg.To), k.N))
+		b.Allowed = sprintf("a leaderCommit of at most %d", k.N)
+		m.finish(b, sprintf("sends leaderCommit %d", msg.Commit), FieldMessageCommit)
+	}
+}
+
+// answersLeader checks a follower's acknowledgement or refusal against its log.
+func (m *Machine) answersLeader(s *server, msg *Message) {
+	switch {
+	case msg.Has&MsgSuccess == 0:
+		return
+	case !msg.Success:
+		// A refusal may name one of the follower's entries, to help the leader find the conflict.
+		if msg.Has&logPlace == logPlace && msg.LogTerm != 0 {
+			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
+		}
+		return
+	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
+		return
+	}
+	if s.role != PreCandidate { // the answer may have waited for the disk, and a pre-vote changes nothing
+		m.needsRole(s, Follower, StepDownOnAppend, "accepts entries")
+	}
+	s.inferRole(Follower, m.by)
+	// Acknowledging 7 in term 3 claims that s has the log of the leader of term 3, up to entry 7.
+	t := m.leaderLog(msg.Term, msg.Match)
+	if l, one := s.logs.one(); one && m.holds(l, t) == Holds {
+		l.reaches(t.Index)
+		m.decide(AckMatchesLog, Holds)
+		return
+	}
+	if l, one := s.logs.one(); one && m.holds(l, t) == Unknown {
+		m.acceptsAfterPrev(s, msg)
+	}
+	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
+	truth := Holds
+	if m.keep(s, func(l *Log) bool {
+		h := m.holds(l, t)
+		if h == Unknown {
+			truth = Unknown
+			if t.Run != 0 {
+				l.Base = t
+				l.End = max(l.End, t.Index)
+			}
+		}
+		l.reaches(t.Index)
+		return h != Fails
+	}) {
+		m.decide(AckMatchesLog, truth)
+		return
+	}
+	if b := m.breaks(AckMatchesLog, s, Fails); b != nil {
+		b.Message = sprintf("server %s told leader %s of term %d that it holds the log up to %s; its own %s",
+			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(t), m.hasAt(s, t.Index))
+		m.becauseSent(b, s.leaderRequests.last(AppendEntriesRequest, Nil, 0))
+		b.Allowed = "acknowledging only entries that match the leader's log"
+		m.finish(b, sprintf("acknowledges %d", msg.Match), FieldLastIndex, FieldMessageIndex, FieldMessageResult)
+	}
+}

@@ -1,0 +1,195 @@
+package spec
+
+import "slices"
+
+// This file checks the entries that a line shows being written (Raft §5.3). Only a leader creates entries, and in its own term. No
+// write leaves a gap, and terms never fall along a log.
+
+// clientRequest replays a leader appending entries, or preparing to.
+func (m *Machine) clientRequest(s *server, a *Action) {
+	if !m.between { // the step changes neither its term nor its role
+		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
+	}
+	m.needsLeader(s, EntryOrigin, "appends a new entry")
+	if m.ignoresSuccessor(s) {
+		m.keepsOwnLog(s)
+	}
+	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
+		m.proposesConfig(s, a)
+	}
+	if m.tracksProposals() {
+		m.proposes(s, a)
+	}
+	for i := range a.Entries {
+		m.leadersEntry(s, &a.Entries[i])
+	}
+	m.writes(s, a)
+}
+
+// leadersEntry checks that a new entry of a leader has its term.
+func (m *Machine) leadersEntry(s *server, e *Entry) {
+	if e.Kind == Signature && s.nextSignatureIndex == 0 && m.showsCommittable() {
+		s.nextSignatureIndex = e.Index
+	}
+	l, one := s.logs.one()
+	termsKnown := e.Term != 0 && s.term.exact()
+	alreadyInLog := one && e.Index <= l.End
+	if !termsKnown || alreadyInLog || m.mayBootstrap(e.Term) {
+		return
+	}
+	if b := m.breaks(LeaderEntryTerm, s, Is(e.Term == s.term.Lo.N)); b != nil {
+		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term", m.Name(s.id), s.term.Lo.N, e.Term)
+		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
+		m.finish(b, sprintf("appends an entry of term %d", e.Term), FieldTerm, FieldEntryTerm)
+	}
+}
+
+// writes checks the entries that a line shows to be written to the log of s.
+func (m *Machine) writes(s *server, a *Action) {
+	if len(a.Entries) == 0 {
+		return
+	}
+	for i := range a.Entries {
+		e := &a.Entries[i]
+		if e.Kind == Configuration {
+			m.configWritten(s, e)
+		}
+		before := uint64(0)
+		if i > 0 {
+			before = a.Entries[i-1].Term
+		}
+		m.entryAllowed(s, e, before)
+	}
+	last := &a.Entries[len(a.Entries)-1]
+	leaderStores := a.Flags&(Persisting|Durable) != 0 && s.leads()
+	switch {
+	case a.Flags&Tentative != 0:
+		return
+	case leaderStores && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
+		return // a leader writes to its disk in the background, and has appended more since
+	case last.Index == 0: // the line does not say where
+		for i := range s.logs.all() {
+			s.logs.of[i].End = Any
+		}
+		return
+	}
+	m.contiguous(s, &a.Entries[0])
+	l, one := s.logs.one()
+	was := l.Base
+	led := l.Led
+	follow := one && l.whole() && a.Entries[0].Index == l.End+1
+	// Unless the line shows the end of the log, the last entry written is the end.
+	if a.After.Has&HasLastIndex == 0 {
+		m.logEnds(s, last.Index, last.Term, nil)
+	}
+	if m.quiet && follow { // the write was not allowed, but it happened: continue from it
+		for i := range a.Entries {
+			was = m.extend(was, a.Entries[i].Term)
+		}
+		s.logs.set(Log{Base: was, End: was.Index, Led: led}, m.by)
+	}
+}
+
+// entryAllowed checks that an entry's term is between that of the previous entry and the server's current term. before
+// is the term of the previous entry, or 0 to look it up in the log.
+func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
+	if e.Term == 0 {
+		return
+	}
+	l, one := s.logs.one()
+	followsLog := one && e.Index > 0 && l.Base.Index == e.Index-1
+	if before == 0 && followsLog {
+		before = m.lastTerm(l)
+	}
+	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
+	after := &m.action.After
+	// A program may write its first entries in term 0.
+	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
+	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
+	if needsLaterTerm && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
+		m.mayEnter(s)
+	}
+	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
+	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
+		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's", m.Name(s.id), s.term.Hi.N, e.Index, e.Term)
+		m.because(b, s.term.Hi.By, sprintf("term %d", s.term.Hi.N))
+		m.finish(b, sprintf("writes entry %d@%d", e.Index, e.Term), FieldEntryTerm, FieldTerm)
+	}
+	if before == 0 {
+		return
+	}
+	if b := m.breaks(TermsNondecreasing, s, Is(e.Term >= before)); b != nil {
+		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log", m.Name(s.id), e.Index, e.Term, e.Index-1, before)
+		m.finish(b, sprintf("writes entry %d@%d", e.Index, e.Term), FieldEntryTerm, FieldLastIndex)
+	}
+}
+
+// contiguous checks that an entry follows the last one, or replaces one.
+func (m *Machine) contiguous(s *server, e *Entry) {
+	truth := s.logs.reach(max(e.Index, 1) - 1)
+	if truth == Fails { // a pending request may have filled the gap
+		late := m.logsAfterPending(s)
+		truth = late.reach(e.Index - 1)
+	}
+	if b := m.breaks(Contiguous, s, truth); b != nil {
+		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap", m.Name(s.id), e.Index, m.logsText(&s.logs))
+		m.finish(b, sprintf("writes entry %d", e.Index), FieldEntryIndex, FieldLastIndex)
+	}
+}
+
+// showsEntries checks the entries on a line against the server's log, and records their contents.
+func (m *Machine) showsEntries(s *server, a *Action) {
+	if a.Kind == Apply {
+		return
+	}
+	if a.Flags&Tentative == 0 {
+		m.holdsEntries(s, a)
+	}
+	for i := range a.Entries {
+		m.noteEntryKind(&a.Entries[i])
+	}
+}
+
+// holdsEntries is [Machine.showsEntries] for a step that has happened.
+func (m *Machine) holdsEntries(s *server, a *Action) {
+	rule := AppendNeedsRequest
+	if a.Kind == Send {
+		rule = SendsOwnLog
+	}
+	// Received entries are not in the log yet, and those of a leftover message may be gone from it.
+	own := a.Kind != Receive && !(m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, &a.Message))
+	for i := range a.Entries {
+		e := &a.Entries[i]
+		if e.Index == 0 || e.Term == 0 {
+			continue
+		}
+		if own {
+			m.claimEntryTerm(s, e.Index, e.Term, rule)
+			if l, one := s.logs.one(); one && i > 0 && a.Entries[i-1].Term != e.Term { // the entry before the first one of a term
+				m.Lineage.Learn(l.Base, e.Index-1, a.Entries[i-1].Term, m.ref)
+			}
+		}
+		if own && a.Kind == Send {
+			m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: a.Message.Term, Tip: Tip{e.Index, m.Lineage.Find(e.Term)}, Index: e.Index})
+		}
+		m.holdsContents(s, e)
+	}
+}
+
+// holdsContents compares the contents of an entry with what earlier lines showed.
+func (m *Machine) holdsContents(s *server, e *Entry) {
+	t := Tip{e.Index, m.Lineage.Find(e.Term)}
+	if t.Run == 0 {
+		return
+	}
+	if e.HasHash {
+		if earlier, by, agrees := m.Remember(&m.contents, t, e.Hash, m.ref, s.id); !agrees {
+			m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: by, Tip: t, Index: e.Index, Hash: e.Hash, Earlier: earlier})
+		}
+	}
+	m.keepsKind(s, e, t)
+	m.rememberKind(s, t, e.Kind)
+	if e.Kind == Configuration && e.Config != 0 {
+		m.noteConfigEntry(t, e.Config, s.id)
+	}
+}

@@ -1,0 +1,75 @@
+package spec
+
+// This file compares the variables that a line shows, its claims, with those that the server may have. It passes each to the guard
+// of its topic.
+
+// claim checks the state that a line shows against the possible states of s, and narrows them. The term comes first,
+// because the other values depend on it.
+func (m *Machine) claim(s *server, c *State) {
+	if c.Has&HasTerm != 0 && !s.stays(c.CurrentTerm) {
+		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
+			m.mayCampaign(s)
+		}
+		m.claimTerm(s, c.CurrentTerm, nil)
+	}
+	// The configuration and the log come before the commit index, which is checked against both.
+	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
+		m.claimRole(s, c.Role)
+	}
+	if c.Has&HasVote != 0 {
+		m.claimVote(s, c)
+	}
+	if c.Has&HasCommittable != 0 {
+		s.committableIndex = c.Committable
+		s.nextSignatureIndex = 0
+	}
+	reconfigured := c.Has&HasConfig != 0 && m.claimConfig(s, c)
+	if c.Has&HasLastIndex != 0 {
+		m.claimLog(s, c)
+		if s.commitBeforeRestart == Any { // a restart that no line shows came before this one, and committed entries stay in the log
+			s.commitBeforeRestart = c.LastIndex
+		}
+	}
+	newSnapshot := c.Has&HasSnapshot != 0 && c.SnapshotIndex > s.snapshot.covers.Lo.N
+	if c.Has&HasSnapshot != 0 {
+		m.claimSnapshot(s, c)
+	}
+	applies := reconfigured && m.Group.Profile.ConfigOnApply
+	if applies {
+		m.commitsBeforeApplying(s, c)
+	}
+	if c.Has&HasCommit != 0 {
+		if s.commit.is(c.CommitIndex) {
+			m.decide(CommitMonotonic, Holds)
+		} else {
+			m.claimCommit(s, c.CommitIndex)
+		}
+		if m.Group.Profile.CommitMayFall {
+			s.commitFall.shows(c.CommitIndex)
+		}
+	}
+	if newSnapshot && !m.mayHaveLoadedSnapshot(s, c.SnapshotIndex) {
+		m.coversCommitted(s, c.SnapshotIndex)
+	}
+	if applies && !m.ofState {
+		m.configApplied(s, s.configs[1])
+	}
+	if c.Has&HasApplied != 0 {
+		m.claimApplied(s, c.AppliedIndex)
+	}
+	if c.Has&HasFirstIndex != 0 {
+		m.beginsAt(s, c.FirstIndex, LogFollowsSnapshot)
+	}
+}
+
+// stays reports whether s is known to be in a term already. After a restart it is not: the next term that it shows
+// says what the disk has kept.
+func (s *server) stays(term uint64) bool { return s.term.is(term) && !s.storedTermUnknown }
+
+// lastTerm returns the term of the last entry, 0 if the line does not show it.
+func (c *State) lastTerm() uint64 {
+	if c.Has&HasLastTerm == 0 {
+		return 0
+	}
+	return c.LastTerm
+}

@@ -1,0 +1,260 @@
+package spec
+
+import "cmp"
+
+// This file replays a message that arrives. The server may handle it now, later or never, so it only adds to the possible states:
+// after leaderCommit 9, a commit index of 7 becomes one from 7 to 9.
+
+// receives replays the arrival of a message at s.
+func (m *Machine) receives(s *server, a *Action) {
+	msg := &a.Message
+	if a.Flags&Unsent != 0 {
+		m.server(msg.From).unbound() // some of the sender's lines are missing
+		m.everyChangeSeen = false
+	}
+	if a.Flags&(Unsent|Unplaced) != 0 && msg.From != Nil && int(msg.From) < len(m.servers) {
+		m.server(msg.From).disk.crashedIn = 0 // its lines lag: it may have regained what its restart lost
+	}
+	if s.anyRequest && m.showsEffects(a) {
+		s.anyRequest = false
+		s.commit.Hi = s.commit.Lo
+		s.commit.upTo(s.commitLimit.N, s.commitLimit.By)
+	}
+	// The line shows the state after the message, which may have made s step down.
+	if a.After.Has != 0 {
+		m.maySteppedDown(s)
+		if msg.Type == RequestVoteResponse { // or win
+			m.widenByUnloggedSteps(s)
+		}
+	}
+	if msg.Has&MsgTerm == 0 {
+		m.receivesWithoutTerm(s, msg.Type)
+		return
+	}
+	if msg.moves() {
+		m.begun = max(m.begun, msg.Term)
+		if !m.announced() || a.After.Has != 0 { // this line may already show the effect
+			s.term.upTo(msg.Term, m.by)
+		}
+	}
+	if msg.Type == RequestVoteResponse && msg.Success && m.Group.Profile.VoteAnswersUnsent {
+		m.judgeUnsentVote(msg)
+	}
+	if msg.Success || msg.Type == RequestVoteRequest {
+		m.provesPersisted(msg)
+	}
+	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
+		m.keepsMatch(s, msg.From, msg)
+	}
+	if a.namesEntries() {
+		m.arrivesAsSent(s, a)
+	}
+	if m.Group.Shows&ShowsSends == 0 && m.isOwnTrace() {
+		m.judgeUnloggedSend(s, a)
+	}
+	m.arrives(s, msg)
+}
+
+// showsEffects reports whether a receipt shows what all earlier messages have done to the commit index. It does if the
+// server takes one message at a time.
+func (m *Machine) showsEffects(a *Action) bool {
+	return m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts()
+}
+
+// receivesWithoutTerm handles a message whose term is not shown.
+func (m *Machine) receivesWithoutTerm(s *server, t MessageType) {
+	switch t {
+	case TimeoutNow: // an election has its own line
+		return
+	case RequestVoteResponse, PreVoteResponse, AppendEntriesResponse, HeartbeatResponse, InstallSnapshotResponse:
+		// An answer cannot change the log.
+	default:
+		if t == InstallSnapshotRequest || t == NoMessage {
+			s.snapshot.offered = request{}
+			s.snapshot.offers.unlisted = Any
+		}
+		s.anyRequest = true
+		s.mayLoad(Any, m.by)
+		m.mayHaveTaken(s)
+	}
+	s.anyAnswer = true
+	s.newerEntryIndex = 0
+	s.highestTermReceived = Bound{Any, m.by}
+}
+
+// arrives widens the state of s by every effect that the message can have.
+func (m *Machine) arrives(s *server, msg *Message) {
+	if msg.Type <= PreVoteResponse {
+		m.receivesElectionMessage(s, msg)
+		return
+	}
+	s.highestTermReceived.raise(msg.Term, m.by)
+	switch msg.Type {
+	case AppendEntriesResponse, InstallSnapshotResponse:
+		m.acknowledged(s, msg)
+	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
+		m.requested(s, msg)
+	}
+}
+
+// acknowledged records a follower's answer to leader s.
+func (m *Machine) acknowledged(s *server, msg *Message) {
+	lastAnswerCounts := m.Group.Profile.MatchAsLastSaid
+	shown := msg.Has&MsgMatch != 0
+	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
+	mayFall := m.Group.Profile.CommitMayFall
+	mayLowerMatch := lastAnswerCounts || mayFall // then even matchIndex 0 has an effect
+	acknowledgesNothing := shown && msg.Match == 0 && !mayLowerMatch
+	if refuses || acknowledgesNothing {
+		return
+	}
+	a := m.answersIn(s, msg.Term)
+	if a == nil {
+		return
+	}
+	k := a.matchOf(msg.From)
+	if mayFall && (!shown || msg.Match < k.Hi.N) {
+		s.commitFall.lateAnswer = max(s.commitFall.lateAnswer, msg.Term)
+	}
+	if msg.Type == InstallSnapshotResponse { // a snapshot holds only what s has committed
+		k.upTo(s.commit.Hi.N, m.by)
+		return
+	}
+	if lastAnswerCounts {
+		m.mayLowerMatch(k, msg)
+	}
+	if !shown {
+		k.upTo(Any, m.by)
+		return
+	}
+	k.upTo(msg.Match, m.by)
+	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
+	if m.by.kind() == Receive {
+		k.Lo.raise(msg.Match, m.by)
+		m.withinLeaderLog(s, msg)
+	}
+}
+
+// mayLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old
+// value stays possible if the answer may be a refusal, or if it is not certain which answer arrived last.
+func (m *Machine) mayLowerMatch(k *Range, msg *Message) {
+	k.Lo = Bound{}
+	if msg.Has&MsgSuccess != 0 && m.by.kind() == Receive && !m.deliversOnSend() {
+		k.Hi = Bound{}
+	}
+}
+
+// withinLeaderLog checks that nobody acknowledges more than its leader has.
+func (m *Machine) withinLeaderLog(s *server, msg *Message) {
+	if !s.leadsTerm(msg.Term) || msg.From == s.id || m.action.After.Role == Follower {
+		return
+	}
+	if b := m.breaks(AckWithinLeaderLog, s, m.reaches(s, msg.Match)); b != nil {
+		b.Message = sprintf("server %s acknowledged %d to leader %s of term %d, whose log ends at %s", m.Name(msg.From), msg.Match, m.Name(s.id), msg.Term, m.logsText(&s.logs))
+		m.finish(b, sprintf("receives the acknowledgement of %d", msg.Match), FieldLastIndex, FieldMessageIndex)
+	}
+}
+
+// keepsMatch checks the matchIndex that a leader shows for a peer against the peer's acknowledgements. It may fall to
+// 0 if the peer was removed and added again.
+func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
+	// Only the leader of this term has a matchIndex to compare.
+	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
+		return
+	}
+	p := &m.Group.Profile
+	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
+	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, mayLowerMatch has followed it
+	if s.anyAnswer && unseenMayLower || lateMayLower {
+		return // an answer without a line may have lowered it, or a late one
+	}
+	k := s.matchOf(peer)
+	kept := msg.LeaderMatch
+	before := k.Lo
+	truth := Unknown
+	switch {
+	case kept == before.N:
+		truth = Holds
+	case kept == 0:
+		*k = Range{}
+	case kept < before.N:
+		truth = Fails
+	}
+	if b := m.breaks(MatchKeepsAcknowledged, s, truth); b != nil {
+		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d", m.Name(s.id), msg.Term, kept, m.Name(peer), before.N)
+		m.because(b, before.By, sprintf("matchIndex of %s is %d", m.Name(peer), before.N))
+		b.Allowed = sprintf("matchIndex %d, or 0 if %s was removed and added again", before.N, m.Name(peer))
+		m.finish(b, sprintf("has matchIndex %d of %s", kept, m.Name(peer)), FieldPeer, FieldLeaderMatch)
+	}
+}
+
+// requested records a leader's request, which s may handle at any time.
+func (m *Machine) requested(s *server, msg *Message) {
+	m.leads(msg.From, msg.Term)
+	if msg.Type == InstallSnapshotRequest {
+		s.snapshot.offered = request{Message: *msg, by: m.by}
+		s.snapshot.offers.add(msg)
+	}
+	if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
+		return
+	}
+	s.roles |= only(Follower)
+	allowed := m.commitAllowedBy(msg)
+	if m.Group.Profile.CommitsPastRequest {
+		s.matchedCommit = max(s.matchedCommit, allowed)
+		allowed = max(allowed, msg.Commit)
+	}
+	s.commit.upTo(allowed, m.by)
+	if m.Group.Profile.CommitMayFall && msg.Type != InstallSnapshotRequest {
+		s.commitFall.receives(leastCommit(msg))
+	}
+	if msg.Term > s.commitLimitTerm {
+		s.commitLimitTerm = msg.Term
+		s.commitTerm = max(s.commitTerm, msg.Term)
+		s.formerCommitLimit = s.commitLimit.N
+	}
+	s.commitLimit.raise(allowed, m.by)
+	switch msg.Type {
+	case HeartbeatRequest:
+		return
+	case InstallSnapshotRequest:
+		s.mayLoad(allowed, m.by)
+	}
+	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
+	// allow any log for the rest of the term.
+	of := s.leaderRequests.of
+	n := 0
+	for i := range of {
+		r := &of[i]
+		canCompare := s.logs.n == 1 && (!r.vague || r.Type == InstallSnapshotRequest)
+		if r.Term < s.term.Lo.N || canCompare && m.holds(&s.logs.of[0], r.log) == Holds {
+			continue
+		}
+		of[n] = *r
+		n++
+	}
+	s.leaderRequests.of = s.leaderRequests.of[:n]
+	r := s.leaderRequests.add(msg, m.by)
+	r.log = m.leaderLog(r.Term, r.end())
+	r.vague = r.hidesEntries()
+	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
+		m.mayHandle(&s.logs, r)
+	}
+}
+
+// commitAllowedBy returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
+// last new entry).
+func (m *Machine) commitAllowedBy(msg *Message) uint64 {
+	const complete = MsgCommit | MsgLogIndex | MsgEntries
+	switch {
+	case msg.Type == AppendEntriesRequest && msg.Has&complete == complete:
+		return min(msg.Commit, msg.LogIndex+msg.Entries)
+	case msg.Type == InstallSnapshotRequest:
+		return cmp.Or(msg.LogIndex, Any) // no snapshot ends at 0, so the index is not shown
+	case msg.Has&MsgCommit != 0:
+		return msg.Commit
+	case msg.Type == HeartbeatRequest && m.Group.Profile.BareHeartbeats:
+		return 0
+	}
+	return Any
+}

@@ -1,0 +1,141 @@
+package spec
+
+// This file checks a message that is sent against the state of its sender: its term, and the role that may send it.
+// election_request.go, election_vote.go and log_send.go check what each type of message carries.
+
+// sends checks a message that s sends.
+func (m *Machine) sends(s *server, msg *Message) {
+	// The receipt may be missing from the log, so the receiver may act on the message from now on.
+	if m.deliversOnSend() && msg.To != Nil {
+		if to := m.server(msg.To); msg.Has&MsgTerm != 0 {
+			m.arrives(to, msg)
+		} else {
+			m.receivesWithoutTerm(to, msg.Type)
+		}
+	}
+	if msg.Type == InstallSnapshotRequest && msg.To != Nil {
+		s.chunksSentTerm = msg.Term
+		m.server(msg.To).chunksReceivedTerm.raise(msg.Term, m.by)
+	}
+	if m.Group.Profile.CommitMayFall && (msg.Type == AppendEntriesResponse || msg.Type == HeartbeatResponse) {
+		s.commitFall.answers(&m.action.After)
+	}
+	if msg.relays() {
+		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
+	}
+	switch {
+	// A pre-vote may carry a term that its sender has not entered, so it says nothing about the sender's state.
+	case msg.Type == PreVoteRequest:
+		m.asksForPreVote(s, msg)
+		return
+	case msg.Type == PreVoteResponse:
+		m.preVotes(s, msg)
+		return
+	case msg.Has&MsgTerm == 0:
+		return
+	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg):
+		if msg.Type != RequestVoteRequest {
+			m.sendsLate(s, msg)
+		}
+		return
+	case s.term.is(msg.Term):
+		m.decide(termRule(msg), Holds)
+	case m.answeredAside(s, msg):
+		return
+	case !m.checkMessageTerm(s, msg):
+		return
+	}
+	switch msg.Type {
+	case RequestVoteRequest:
+		m.asksForVote(s, msg)
+	case RequestVoteResponse:
+		if msg.Success {
+			m.grants(s, msg)
+		}
+	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
+		m.sendsAsLeader(s, msg)
+	case AppendEntriesResponse:
+		m.answersLeader(s, msg)
+	}
+	if m.believes(ShowsPersist) && msg.Type != TimeoutNow {
+		m.writtenFirst(s, msg)
+	}
+}
+
+// termRule returns the rule that a message breaks if it does not carry its sender's term.
+func termRule(msg *Message) *Rule {
+	if msg.Type == RequestVoteResponse && msg.Success {
+		return VoteInCurrentTerm
+	}
+	return MessageTerm
+}
+
+// checkMessageTerm checks the term of a message when its sender s is not known to be in that term. It returns false if the rest
+// of the message should not be checked.
+func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
+	rule := termRule(msg)
+	truth := Holds
+	switch {
+	case s.term.Lo.By.Ref == 0: // no line has shown its term yet
+		truth = Unknown
+	case msg.Term < s.term.Lo.N && m.Group.Profile.ReplyInRequestTerm && msg.mayRefuse():
+		m.decide(rule, Unknown)
+		return false
+	case msg.Term > s.term.Lo.N && m.action.After.Has&HasTerm != 0: // this very line shows its term
+		m.wrongTerm(s, msg.Term, rule)
+		return false
+	case msg.Type == RequestVoteRequest && !m.announced(): // the line that names its election may come later
+		s.term.upTo(msg.Term, m.by)
+	}
+	m.claimTerm(s, msg.Term, rule)
+	m.decide(rule, truth)
+	return s.term.Lo.N == msg.Term
+}
+
+// ignoredRequests reports whether the line names an entry that only a pending request can bring, and then drops the
+// logs that such requests lead to. Call it if s cannot have taken one: it would then be a follower in the entry's term.
+func (m *Machine) ignoredRequests(s *server, index, term uint64) bool {
+	l := s.logs.of[0] // the log that a line showed last
+	needsLeader := term > m.Group.Profile.BootstrapTerm
+	logIsKnown := s.logs.n > 0 && l.whole()
+	isNew := needsLeader && logIsKnown && m.hasEntry(&l, index, term) == Fails
+	if isNew {
+		s.logs.set(l, s.logs.by)
+	}
+	return isNew
+}
+
+// needsRole checks that s has the role that a step needs. what says what it does.
+func (m *Machine) needsRole(s *server, r Role, rule *Rule, what string) {
+	if b := m.breaks(rule, s, s.is(r)); b != nil {
+		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role, r)
+		b.Allowed = sprintf("becoming %s first", r)
+		m.finish(b, what, FieldAction, FieldRole, FieldTerm)
+	}
+}
+
+// is reports whether s has a role. It holds if a line has shown that one last, though the
+// server may have stepped down since.
+func (s *server) is(r Role) Truth {
+	switch {
+	case !s.roles.has(r):
+		return Fails
+	case s.role == r || s.roles == only(r):
+		return Holds
+	}
+	return Unknown
+}
+
+// inferRole infers the role of s from a message, if no line has shown its role in this term.
+func (s *server) inferRole(r Role, by Mark) {
+	if s.role == UnknownRole && s.roles.has(r) {
+		s.role = r
+		s.rolesBy = by
+	}
+}
+
+// answeredAside reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see
+// [Profile.BareHeartbeats]. Its term may be one that s has left meanwhile, or a leader's that no line of s shows yet.
+func (m *Machine) answeredAside(s *server, msg *Message) bool {
+	return m.Group.Profile.BareHeartbeats && msg.Type == HeartbeatResponse && msg.Term <= max(s.term.Lo.N, s.highestTermReceived.N)
+}

@@ -1,0 +1,303 @@
+package spec
+
+import "slices"
+
+// This file replays a crash and a restart (raft.tla Restart, Raft Figure 2). A server loses its role and its commit index, and may
+// lose any write that nobody has seen. It must keep what restart_disk.go has proven to be on its disk.
+
+// crash replays Restart: s keeps only what is on its disk. c is the state after the restart. sure is false if the
+// restart is only assumed; then messages to s may still be in flight.
+func (m *Machine) crash(s *server, c *State, sure bool) {
+	d := &s.disk
+	was := s.logs
+	configs := s.configs
+	configIndex := s.configIndex
+	if s.term.Lo.By.Ref != 0 {
+		m.countAcknowledgements(s) // what it may have committed when it led
+	}
+	if m.impliesMessages() && m.action.Stored == nil {
+		m.keepsWonTerm(s)
+	}
+	emptyLog := c.Has&HasLastIndex != 0 && c.LastIndex == 0
+	staysVoter := emptyLog && m.staysVoter(s)
+	s.logs = m.logsAfterPending(s) // every log it may have had, shown or not
+	m.appendedNothing(s, c)
+	s.mayHaveAppended(0)
+	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
+	open := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
+	if s.logs.any || d.logs.any {
+		d.logs = open
+	}
+	m.mayBeOnDisk(s)
+	if d.logs.any { // too many to track
+		d.logs = open
+	}
+	if m.by.kind() == Restart && m.action.Flags&Unplaced != 0 { // the receipts that prove its disk may belong after this line
+		d.term = Bound{}
+		d.votes = [4]ballot{}
+		d.proof = Tip{}
+		d.asked = Bound{}
+	}
+	if sure {
+		d.crashedIn = max(d.crashedIn, s.term.Lo.N)
+	}
+	first := s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
+	emptyDisk := emptyLog && c.Has&HasTerm != 0 && c.CurrentTerm == 0
+	s.snapshot.noneOfItsOwn = first && emptyDisk
+	s.unexplainedConfig = Mark{}
+	if emptyLog { // whoever starts it names its configuration
+		m.forgetBaseConfig(s)
+	}
+	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
+	// it again.
+	mayBeWiped := emptyLog && d.term.N > 0 && !m.showsOldDisk(s, c)
+	if mayBeWiped && !staysVoter && m.mayBeRemoved(s, s.configSince.Ref) {
+		m.comesBackEmpty(s, c)
+		m.startsFresh(s)
+		d.logs.add(Log{})
+		s.term = Range{}
+		s.commit = Range{}
+		first = true
+	}
+	s.startedAt = m.ref
+	s.stood = offered{}
+	if s.anyRequest {
+		s.commitTerm = 0
+	}
+	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Early: m.action.Flags&Unplaced != 0})
+	// The crash may have come between writing a new term and the line for it.
+	if c.CurrentTerm > s.term.Hi.N && (c.VotedFor == s.id || c.Has&HasVote == 0) {
+		m.mayCampaign(s)
+	} else if c.CurrentTerm > s.term.Hi.N {
+		m.mayEnter(s)
+	}
+	// What its state machine or its snapshot holds is committed, even if an earlier restart has shown less.
+	s.commit.upTo(max(s.applied.Lo.N, s.snapshot.covers.Lo.N), m.by)
+	if s.commitBeforeRestart != Any { // and a state machine that no line shows may hold all that it could then
+		s.commit.upTo(min(s.commitBeforeRestart, s.applied.Hi.N), m.by)
+	}
+	m.resetVolatileState(s, first)
+	// It cannot have committed more than its log holds.
+	s.commitBeforeRestart = s.commit.Hi.N
+	if c.Has&HasLastIndex != 0 {
+		s.commitBeforeRestart = min(s.commitBeforeRestart, c.LastIndex)
+	}
+	// That is the limit if no line shows the commit index that it reads back, and it does not write its first entries now.
+	profile := &m.Group.Profile
+	bootstraps := first && profile.BootstrapTerm != 0
+	if c.Has&HasCommit == 0 && !profile.RolesAnnounced && !bootstraps {
+		s.commit.Hi.N = s.commitBeforeRestart
+	}
+	if sure {
+		s.anyRequest = false
+		s.anyAnswer = false
+		s.listOffers()
+		if !m.deliversOnSend() { // otherwise its messages may still arrive
+			s.forgetMessages()
+		}
+	}
+	s.logs = m.logsOnDisk(s, c)
+	if m.mayBootstrap(s.term.Lo.N) {
+		s.mayAppend(m.Group.Profile.BootstrapTerm)
+	}
+	m.readsBack(s)
+	l, one := s.logs.one()
+	known := one && l.whole()
+	unchanged := known && was.n == 1 && was.of[0].Base == l.Base
+	if unchanged && !profile.ConfigOnApply {
+		s.configs = configs // the log is unchanged, and so is its configuration
+		s.configIndex = configIndex
+	}
+}
+
+// readsBack leaves on the disk of s the logs that it may have after a restart, and those that lines have shown before. A process
+// reads back writes that were never flushed, so a later loss of power may still undo a truncation.
+func (m *Machine) readsBack(s *server) {
+	d := &s.disk
+	kept := 0
+	for i, l := range d.logs.all() {
+		if l.whole() {
+			d.logs.of[kept], d.since[kept] = wholeLog(l.Base), d.since[i]
+			kept++
+		}
+	}
+	d.logs.n, d.logs.any = kept, false
+	m.mayBeOnDisk(s)
+}
+
+// appendedNothing rules out that s has appended entries without a line as leader, if the log that it reads back ends in
+// another term. Such entries then explain no longer log. c is the state after the restart.
+func (m *Machine) appendedNothing(s *server, c *State) {
+	last := c.lastTerm()
+	if last == 0 || c.Has&HasLastIndex == 0 || last > c.CurrentTerm { // L10 reports the last case
+		return
+	}
+	for i := range s.logs.all() {
+		l := &s.logs.of[i]
+		ledKnownTerm := l.Led != Any && l.Led > m.Group.Profile.BootstrapTerm
+		endsInKnownRequest := last > l.Led && !s.anyRequest // an unseen request may have continued its own entries
+		if ledKnownTerm && (last < l.Led || endsInKnownRequest) {
+			l.Led = 0
+		}
+	}
+}
+
+// losesEntriesWithTerm names the assumption if s restarts in a term, and its log may still have entries of a later one. L10
+// decides that if the line shows the term of its last entry.
+func (m *Machine) losesEntriesWithTerm(s *server, term uint64) {
+	isLater := func(l Log) bool { return m.lastTerm(&l) > max(term, m.Group.Profile.BootstrapTerm) }
+	if !m.action.shows(HasLastTerm) && slices.ContainsFunc(s.logs.all(), isLater) {
+		m.assumes("term-first")
+	}
+}
+
+// startsFresh treats s as a new server that reuses an old name, with an empty disk. It owes nothing, but it must not win with
+// the votes that the old server got, which may still be under way.
+func (m *Machine) startsFresh(s *server) {
+	s.disk = disk{crashedIn: s.disk.crashedIn, wins: s.disk.wins}
+	s.highestCommit, s.formerCommit = Bound{}, Bound{}
+	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
+}
+
+// resetVolatileState resets everything but the log after a restart. first means that nothing was known about s before.
+func (m *Machine) resetVolatileState(s *server, first bool) {
+	was := s.vote
+	inTerm := s.term
+	// The term may fall back to the one proven to be on disk. commitIndex is volatile, so it may fall to 0.
+	s.term = Range{Lo: s.disk.term, Hi: inTerm.Hi}
+	s.term.upTo(s.disk.term.N, s.disk.term.By) // a faulty line may have shown less than is proven
+	s.commit.Lo = Bound{0, m.by}
+	s.applied = unbounded
+	if first {
+		s.term.Hi.N = Any
+		s.commit.Hi = Bound{Any, m.by}
+	}
+	s.becomes(Follower, m.by)
+	term := s.term.Lo.N
+	voteWasKnown := !first && s.term.exact() && !was.Any
+	requestsKnown := !s.anyRequest && !s.voteRequests.incomplete(term)
+	if voteWasKnown && requestsKnown {
+		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
+		// If it had not voted, it may have granted a pending request just before the crash.
+		for i := range s.voteRequests.of {
+			if r := &s.voteRequests.of[i]; r.Type == RequestVoteRequest && r.Term == term && was.may(Nil) {
+				s.vote.Of.Add(r.From)
+			}
+		}
+	} else {
+		s.vote = Votes{Any: true, By: m.by}
+	}
+	// A vote that is proven to be on disk overrides all of that.
+	s.recallVote()
+	s.configs = [2]ConfigID{}
+	s.configIndex = 0
+	s.storedTermUnknown = true
+}
+
+// forgetMessages drops the requests and answers that s has received.
+func (s *server) forgetMessages() {
+	s.leaderRequests.clear()
+	s.voteRequests.clear()
+	s.commitLimit = Bound{}
+	s.commitLimitTerm = 0
+	s.formerCommitLimit = 0
+	s.matchedCommit = 0
+	s.highestTermReceived = Bound{}
+	s.commitFall = fall{}
+	s.reset(0)
+	s.laterAnswers.reset(0)
+}
+
+// logsOnDisk returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
+// log shares with the acknowledged one.
+func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
+	d := &s.disk
+	shown := m.by.kind() == Restart && c.Has&HasLastIndex != 0
+	// Only a later leader can replace what s has acknowledged, and s would be in that leader's term.
+	ofLeadersTerm := m.Lineage.Run(d.proof.Run).Term == d.proofTerm
+	leaderHasProof := ofLeadersTerm || d.proof.Run != 0 && m.leaderLog(d.proofTerm, d.proof.Index) == d.proof
+	settled := c.CurrentTerm == d.proofTerm && m.begun == d.proofTerm && leaderHasProof
+	for k := range d.logs.all() {
+		// least is the prefix of o that must survive. If s acknowledged 7@2 and a later leader replaced the entries from 6
+		// on, that is only 1 to 5.
+		o := &d.logs.of[k]
+		least := d.proof
+		mustHaveProof := settled && o.End == Any
+		if d.proof.Index > 0 && m.holds(o, d.proof) != Holds && !mustHaveProof {
+			common, ok := m.Lineage.Common(o.Base, d.proof)
+			least = common
+			if !ok || o.End == Any && o.Base.Index < d.proof.Index {
+				least = Tip{}
+			}
+		}
+		switch {
+		case !shown && o.End == Any:
+			may.add(Log{Base: least, End: Any})
+		case !shown: // it may end anywhere from least to o.End
+			l := Log{Base: o.Base, End: o.End, Least: 1}
+			l.reaches(least.Index)
+			may.add(l)
+		case c.LastIndex < least.Index || c.LastIndex > o.End: // too short or too long to come from o
+		case c.LastIndex <= o.Base.Index:
+			if at, ok := m.Lineage.At(o.Base, c.LastIndex); ok {
+				may.add(wholeLog(at))
+				continue
+			}
+			fallthrough
+		default: // the length fits, but the last entry is unknown
+			may.add(Log{Base: least, End: c.LastIndex})
+		}
+	}
+	may.by = m.by
+	if may.n > 0 || may.any {
+		had, one := s.logs.one()
+		isShorter := one && had.whole() && c.LastIndex < had.End
+		truth := m.keptUnlessSeen(isShorter)
+		mayOweEntries := d.proof.Index > 0 || truth == Unknown
+		if shown && mayOweEntries {
+			m.decide(RestartKeepsLog, truth)
+		}
+		return may
+	}
+	if b := m.breaks(RestartKeepsLog, s, Fails); b != nil {
+		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s", m.Name(s.id), c.LastIndex, m.TipText(d.proof))
+		m.because(b, d.proofBy, "log "+m.TipText(d.proof))
+		b.Allowed = sprintf("a log that ends at %d or later", d.proof.Index)
+		b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.Group.Shows&ShowsPersist == 0 {
+			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s", m.Name(s.id), c.LastIndex, m.TipText(d.proof))
+			b.Help = "a leader may count its own copy only when that is persisted (thesis §10.2.1)"
+		}
+		if counter := d.proofBy.server(); counter != s.id && d.proofBy.message() != AppendEntriesResponse {
+			b.Message = sprintf("the log of server %s ends at %d after a restart; leader %s needed its copy of %s for a commit",
+				m.Name(s.id), c.LastIndex, m.Name(counter), m.TipText(d.proof))
+		}
+		if c.LastIndex >= d.proof.Index { // it is too long, not too short
+			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries", m.Name(s.id), c.LastIndex)
+			b.Allowed = "a log that ends no later than " + m.logsText(&d.logs)
+			b.Help = ""
+		}
+		m.finish(b, sprintf("shows a log that ends at %d", c.LastIndex), FieldLastIndex)
+	}
+	d.proof = Tip{}
+	may.add(Log{End: c.LastIndex})
+	return may
+}
+
+// mayBeRemoved reports whether s may have left the cluster: its own configuration lacks it, or one that another server
+// has shown after a line.
+func (m *Machine) mayBeRemoved(s *server, since Ref) bool {
+	for id := range m.configs {
+		c := m.Group.ConfigOf(ConfigID(id))
+		hasVoters := c != nil && c.hasVoters()
+		current := m.configs[id].shown > since || s.configs[1] == ConfigID(id)
+		if !hasVoters || !current || c.IsVoter(s.id) {
+			continue
+		}
+		if s.configs[1] == ConfigID(id) || !m.isOnlyOfNewcomers(ConfigID(id)) {
+			return true
+		}
+	}
+	// A configuration that was applied but is not shown yet may lack s, too.
+	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.configAppliedAt > s.lastLine })
+}

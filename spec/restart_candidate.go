@@ -1,0 +1,136 @@
+package spec
+
+import "slices"
+
+// This file checks a candidate that crashes, and then wins the same term. That matters for libraries with [Profile.AsksBeforeVoting].
+//
+// A request for votes is a promise: the voter relies on the term and the log in it. A candidate that asks before it has
+// stored them may lose both in a crash, and stand in the same term again. Win in Core.tla has the two guards that make this safe:
+// the winner must still have the log that it offered, and it must not win one term twice.
+
+// maxWins is how many of its elections are remembered for a server whose disk may lack their terms.
+const maxWins = 8
+
+// mayForgetTerm reports whether a crash may take the term in which a candidate has asked for votes.
+func (p *Profile) mayForgetTerm() bool { return p.AsksBeforeVoting && !p.StoresTermFirst }
+
+// offered is the log for which a vote was given. If that is not known, it is the empty log, which every winner has.
+type offered struct {
+	term                uint64 // of the election; 0 if there is no vote
+	lastIndex, lastTerm uint64
+	by                  Mark // the vote
+}
+
+// outranks reports whether o is more up to date than a log that ends with index@term.
+func (o *offered) outranks(index, term uint64) bool {
+	return o.lastTerm > term || o.lastTerm == term && o.lastIndex > index
+}
+
+// noteOffer records the least that a candidate may have offered for the vote that s grants.
+func (m *Machine) noteOffer(s *server, vote *Message) {
+	candidate := m.server(vote.To)
+	for int(s.id) >= len(candidate.offers) {
+		candidate.offers = append(candidate.offers, offered{})
+	}
+	o := &candidate.offers[s.id]
+	for i := range s.voteRequests.of {
+		r := &s.voteRequests.of[i]
+		answered := r.is(RequestVoteRequest, vote.To, vote.Term) && m.mayGrant(s, r)
+		if answered && (o.term != vote.Term || o.outranks(r.LogIndex, r.LogTerm)) {
+			*o = offered{vote.Term, r.LogIndex, r.LogTerm, m.by}
+		}
+	}
+	if o.term != vote.Term || s.askedUnseen(vote.Term) {
+		*o = offered{term: vote.Term}
+	}
+}
+
+// winsWithOfferedLog checks that s, which has crashed in its term, needs no vote that was given for a log that it has lost.
+func (m *Machine) winsWithOfferedLog(s *server) {
+	term := s.knownTerm()
+	l, one := s.logs.one()
+	crashedInTerm := s.disk.crashedIn >= term
+	logIsKnown := one && l.whole()
+	if !crashedInTerm || !logIsKnown || s.anyAnswer { // votes without a line may replace those that are void
+		return
+	}
+	own := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
+	votesUnseen := m.reading != NothingMissing || m.Group.Apart
+	valid := s.granted
+	var void *offered
+	for id := range s.offers {
+		o := &s.offers[id]
+		isCounted := o.term == term && valid.Has(ID(id))
+		isLost := isCounted && o.lastIndex > 0 && o.outranks(own.LogIndex, own.LogTerm)
+		if isLost && !(votesUnseen && m.mayGrant(m.server(ID(id)), own)) {
+			valid.Remove(ID(id))
+			void = o
+		}
+	}
+	truth := m.inForce(s, func(c *Config) bool { return void == nil || c.Quorum(valid) })
+	if b := m.breaks(winnerHasOfferedLog, s, truth); b != nil {
+		lost := position(void.lastIndex, void.lastTerm)
+		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
+			m.Name(s.id), term, m.logText(l), m.Name(void.by.server()), lost)
+		m.because(b, void.by, "votes for a log that ends at "+lost)
+		m.Because(b, s.startedAt, s.id, "restarts")
+		b.Allowed = sprintf("a new election in term %d", term+1)
+		b.Help = storeBeforeAsking
+		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm, FieldLastIndex)
+	}
+}
+
+const storeBeforeAsking = "send requests for votes only after the new term is on stable storage"
+
+// winsOnce checks that s has not won its term before a restart.
+func (m *Machine) winsOnce(s *server) {
+	if !s.term.exact() || m.Group.Shows&ShowsSends == 0 {
+		return
+	}
+	d, term := &s.disk, s.term.Lo.N
+	i := slices.IndexFunc(d.wins, func(win Bound) bool { return win.N == term })
+	if i < 0 {
+		d.wins = append(d.wins[max(0, len(d.wins)+1-maxWins):], Bound{term, m.by})
+	}
+	if d.crashedIn < term || m.Group.Servers() == 1 { // nobody has seen what a lone server has lost
+		return
+	}
+	if b := m.breaks(termWonOnce, s, Is(i < 0 || d.wins[i].By.Ref > s.startedAt)); b != nil {
+		b.Message = sprintf("server %s became Leader of term %d a second time; it has forgotten the first in a crash, and may now write other entries with the same index and term",
+			m.Name(s.id), term)
+		m.because(b, d.wins[i].By, sprintf("term %d", term))
+		m.Because(b, s.startedAt, s.id, "restarts")
+		b.Allowed = sprintf("a new election in term %d", term+1)
+		b.Help = storeBeforeAsking
+		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm)
+	}
+}
+
+// askedEarly records that a request for votes has arrived, although its sender s may not have stored the term.
+func (m *Machine) askedEarly(s *server, term uint64) {
+	s.disk.asked.raise(term, m.by)
+	if m.mayHaveLost(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
+		m.keepsAskedTerm(s, s.term.Lo.N)
+	}
+}
+
+// keepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
+func (m *Machine) keepsAskedTerm(s *server, term uint64) {
+	if asked := s.disk.asked; term < asked.N && term >= s.disk.term.N {
+		m.noteHazard("forgotten-term", "server %s has forgotten term %d in a crash, although its request for votes in that term has reached %s",
+			m.Name(s.id), asked.N, m.Name(asked.By.server()))
+		s.disk.asked = Bound{}
+	}
+}
+
+// judgeUnsentVote checks a vote at its arrival, because its sending has no line; see [Profile.VoteAnswersUnsent]. The voter
+// has decided at some time since the request came, so its log must have been ahead both then and now.
+func (m *Machine) judgeUnsentVote(vote *Message) {
+	voter := m.server(vote.From)
+	r := voter.voteRequests.last(RequestVoteRequest, vote.To, vote.Term)
+	wasAhead := r != nil && r.outranked
+	mayHaveLostEntries := voter.disk.crashedIn >= vote.Term
+	if wasAhead && !mayHaveLostEntries && !voter.askedUnseen(vote.Term) {
+		m.votesUpToDate(voter, r, UpToDate, "its vote")
+	}
+}

@@ -1,0 +1,197 @@
+package spec
+
+import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+
+// This file checks that a win or a commit does not depend on a vote or an entry that a restart has lost. A server may answer,
+// crash, and come back without it while the answer is still under way. That harms nobody, unless the majority needs this answer.
+
+// mayHaveLost reports whether s has restarted in a term, and all that it has received since is known.
+func (m *Machine) mayHaveLost(s *server, term uint64) bool {
+	// Each answer must stand behind the earlier lines of its server. The lines of the sends see to that, or a single file.
+	showsSends := m.Group.Shows&ShowsSends != 0 && m.action.Flags&Unplaced == 0
+	inOrder := showsSends || m.isOrderedRun()
+	isKnown := !s.anyRequest && !s.hasAnsweredAhead
+	receiptsAreKnown := inOrder && m.seesReceipts() && isKnown
+	return s.disk.crashedIn >= term && receiptsAreKnown
+}
+
+// countsCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.
+func (m *Machine) countsCopies(s *server, n uint64) {
+	term, index := s.term.Lo.N, max(n, m.firstOwn(s))
+	t := m.leaderLog(term, index)
+	if t.Run == 0 || !s.term.exact() {
+		return
+	}
+	held := s.holders(index)
+	var lost *server
+	for id := range s.match {
+		if m.Restarts == 0 { // only a restart can lose a copy
+			break
+		}
+		if o := ID(id); o != s.id && held.Has(o) && m.lostCopy(m.server(o), term, t) {
+			lost = m.server(o)
+			held.Remove(o)
+		}
+	}
+	if lost != nil && m.isQuorum(s, held, n) == Fails {
+		m.reportLostCopy(s, lost, n, t)
+		return
+	}
+	isNeeded := func(id ID) bool {
+		others := held
+		others.Remove(id)
+		return m.isQuorum(s, others, n) == Fails
+	}
+	if isNeeded(s.id) {
+		m.keepsLog(s, t, term)
+	}
+	if m.isOrderedRun() {
+		m.rememberQuorum(quorum{term: term, entry: t, members: held, configs: s.configs, by: m.by})
+	}
+	// No line may have shown yet what a restart has left of a log. A copy that the commit needs must be in it.
+	for id := range s.match {
+		if m.Restarts == 0 || !held.Has(ID(id)) {
+			continue
+		}
+		o := m.server(ID(id))
+		l, one := o.logs.one()
+		isUnshown := one && l.Least != 0 && len(o.leaderRequests.of) == 0
+		if isUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
+			l.reaches(t.Index)
+		}
+	}
+}
+
+// ownCopy says which commits of a leader need its own copy: those after the highest index that a quorum may hold without it.
+type ownCopy struct{ term, after uint64 }
+
+// othersHold notes that a quorum without leader s may hold its log up to an index.
+func (s *server) othersHold(index uint64) {
+	if s.ownCopy.term != s.term.Lo.N {
+		s.ownCopy = ownCopy{term: s.term.Lo.N}
+	}
+	s.ownCopy.after = max(s.ownCopy.after, index)
+}
+
+// promisesOwnCopy is for a commit index n that s shows after its leadership has ended, and that nobody has shown before. So s has
+// counted the copies itself. If it needed its own, that must be on its disk.
+func (m *Machine) promisesOwnCopy(s *server, n uint64) {
+	own := s.ownCopy
+	mayBeTold := n <= max(m.MaxCommit, s.commitLimit.N) || m.reading != NothingMissing || !m.believes(ShowsSends)
+	if own.term == 0 || n <= own.after || mayBeTold {
+		return
+	}
+	entry, isKnown := m.entryAt(s, n)
+	if isKnown && m.Lineage.Run(entry.Run).Term == own.term {
+		m.keepsLog(s, entry, own.term)
+	}
+}
+
+// revealsEarlierCount is [Machine.countsCopies] for a commit that s shows only after its leadership has ended. The answers that it
+// may have counted had no lines, so they were no promises until now.
+func (m *Machine) revealsEarlierCount(s *server, n uint64) {
+	isOwnCount := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd) < n && n <= s.commit.Hi.N && !s.commit.open()
+	if !isOwnCount || !m.isOrderedRun() || !m.logs(conventions.FollowerLogs) {
+		return
+	}
+	entry, isKnown := m.entryAt(s, n)
+	if !isKnown {
+		return
+	}
+	q := quorum{term: m.Lineage.Run(entry.Run).Term, entry: entry, configs: s.configs, by: m.by}
+	for _, o := range m.servers {
+		if o != nil && !m.hasLost(o, &q) {
+			q.members.Add(o.id)
+		}
+	}
+	b := m.breaks(CommitQuorum, s, m.inForce(s, func(c *Config) bool { return c.Quorum(q.members) }))
+	if b == nil {
+		m.rememberQuorum(q)
+		return
+	}
+	b.Message = sprintf("server %s takes %s for committed; only %s may have that entry, which is no majority", m.Name(s.id), m.TipText(entry), m.setText(q.members))
+	b.Allowed = sprintf("a commit index of at most %d", m.MaxCommit)
+	b.Help = "a server that it has counted as leader may have lost its copy in a restart"
+	m.finish(b, sprintf("shows commit index %d", n), FieldCommit)
+}
+
+// lostCopy reports whether s has restarted without the entry t, and cannot have got it again.
+func (m *Machine) lostCopy(s *server, term uint64, t Tip) bool {
+	has := func(l *Log) Truth { return m.holds(l, t) }
+	if !m.mayHaveLost(s, term) || s.logs.is(has) != Fails {
+		return false
+	}
+	late := m.logsAfterPending(s)
+	return late.is(has) == Fails
+}
+
+func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
+	b := m.breaks(RestartKeepsLog, s, Fails)
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("server %s acknowledged %s and restarted without it; leader %s needs that copy to commit %d",
+		m.Name(s.id), m.TipText(t), m.Name(leader.id), n)
+	m.Because(b, s.startedAt, s.id, "restarts")
+	m.because(b, s.logs.by, "log "+m.logsText(&s.logs))
+	m.becauseAnswered(b, leader)
+	b.Allowed = sprintf("a log that ends at %d or later after the restart", t.Index)
+	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+	b.Fields = []Field{FieldCommit}
+	m.finish(b, sprintf("commits %d", n))
+}
+
+// countsVotes checks that the votes which s needs to win its term are still on the disks of their servers.
+func (m *Machine) countsVotes(s *server) {
+	if m.Restarts == 0 || !s.term.exact() || s.anyAnswer {
+		return
+	}
+	term := s.term.Lo.N
+	kept, lost := m.keptVotes(s)
+	if lost == nil || m.inForce(s, func(c *Config) bool { return c.Quorum(kept) }) != Fails {
+		return
+	}
+	rule := RestartKeepsVote
+	if lost.term.Lo.N < term {
+		rule = RestartKeepsTerm
+	}
+	b := m.breaks(rule, lost, Fails)
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("server %s voted for %s in term %d and restarted without that vote; %s needs it to become leader",
+		m.Name(lost.id), m.Name(s.id), term, m.Name(s.id))
+	m.Because(b, lost.startedAt, lost.id, "restarts")
+	if v, proven := lost.disk.vote(term); proven {
+		m.because(b, v.by, "")
+	}
+	b.Allowed = sprintf("term %d and votedFor %s after the restart", term, m.Name(s.id))
+	b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
+	b.Fields = []Field{FieldAction, FieldRole}
+	m.finish(b, sprintf("becomes leader of term %d", term))
+}
+
+// keptVotes returns the votes for s that no restart has taken, and a server that has lost its vote, or nil.
+func (m *Machine) keptVotes(s *server) (kept Set, lost *server) {
+	kept = s.granted
+	for _, id := range s.granted.Members() {
+		if o := m.server(id); id != s.id && m.lostVote(o, s.term.Lo.N, s.id) {
+			lost = o
+			kept.Remove(id)
+		}
+	}
+	return kept, lost
+}
+
+// lostVote reports whether s has restarted without its vote for a candidate, and cannot have given it again.
+func (m *Machine) lostVote(s *server, term uint64, candidate ID) bool {
+	other, isProven := s.disk.vote(term)
+	if gaveItAway := isProven && other.candidate != candidate && other.by.Ref > s.startedAt; gaveItAway { // whatever its term is by now
+		return m.mayHaveLost(s, term)
+	}
+	askedAgain := s.askedUnseen(term) || s.voteRequests.last(RequestVoteRequest, candidate, term) != nil
+	if !m.mayHaveLost(s, term) || askedAgain || s.storedTermUnknown {
+		return false
+	}
+	return s.term.Hi.N < term || s.term.Lo.N == term && !s.vote.may(candidate)
+}

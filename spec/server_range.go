@@ -1,0 +1,125 @@
+package spec
+
+// This file defines the types for a variable whose value is only partly known: a range of numbers, a set of roles, a set of votes.
+// Each remembers the line that set it, so that a finding can cite that line.
+
+// Any is the upper bound of an unknown number. A commit index that no line has shown is between 0 and Any.
+const Any = ^uint64(0)
+
+// Mark identifies the line that set a bound. The zero Mark means that the bound predates the trace.
+type Mark struct {
+	Ref Ref
+	deed
+}
+
+// deed is what happens on a line, such as "2 receives a heartbeat from 1". It is packed into one word, because marks
+// are copied all the time.
+type deed uint64
+
+func deedOf(a *Action) deed {
+	return deed(a.Message.From) | deed(a.Message.To)<<16 | deed(a.Server)<<32 | deed(a.Kind)<<48 | deed(a.Message.Type)<<56
+}
+
+func (d deed) server() ID           { return ID(d >> 32) }
+func (d deed) kind() Kind           { return Kind(d >> 48) }
+func (d deed) message() MessageType { return MessageType(d >> 56) }
+
+// peer returns the other end of the message; Nil if there is none.
+func (d deed) peer() ID {
+	if d.kind() == Receive {
+		return ID(d)
+	}
+	return ID(d >> 16)
+}
+
+// Bound is one end of a [Range], and the line that set it.
+type Bound struct {
+	N  uint64
+	By Mark
+}
+
+// raise lifts b to n, unless it is there already.
+func (b *Bound) raise(n uint64, by Mark) {
+	if n > b.N {
+		*b = Bound{n, by}
+	}
+}
+
+// Range holds the possible values of a number, from Lo to Hi. If a line shows commit index 7, both are 7. If the
+// server then receives leaderCommit 9, Hi becomes 9.
+type Range struct{ Lo, Hi Bound }
+
+// exactly returns the range that holds only n.
+func exactly(n uint64, by Mark) Range { return Range{Bound{n, by}, Bound{n, by}} }
+
+// unbounded holds every number.
+var unbounded = Range{Hi: Bound{N: Any}}
+
+func (r *Range) exact() bool            { return r.Lo.N == r.Hi.N }
+func (r *Range) is(n uint64) bool       { return r.Lo.N == n && r.Hi.N == n }
+func (r *Range) open() bool             { return r.Hi.N == Any }
+func (r *Range) upTo(n uint64, by Mark) { r.Hi.raise(n, by) }
+
+// shown reports whether Lo is what a line has shown last.
+func (r *Range) shown() bool { return r.Lo.By.Ref != 0 || r.exact() }
+
+// reaches reports whether the number may be as high as n.
+func (r *Range) reaches(n uint64) Truth {
+	if r.open() {
+		return Unknown
+	}
+	return Is(n <= r.Hi.N)
+}
+
+// keeps reports whether n is at least Lo. It is for numbers that never decrease.
+func (r *Range) keeps(n uint64) Truth {
+	switch {
+	case n < r.Lo.N:
+		return Fails
+	case r.open():
+		return Unknown
+	}
+	return Holds
+}
+
+// set narrows r to n. A bound that is n already keeps its line, since that was
+// the first to show it.
+func (r *Range) set(n uint64, by Mark) {
+	if r.Lo.N != n || r.Lo.By.Ref == 0 {
+		r.Lo = Bound{n, by}
+	}
+	if r.Hi.N != n || r.Hi.By.Ref == 0 {
+		r.Hi = Bound{n, by}
+	}
+}
+
+// Roles is a set of roles, one bit for each.
+type Roles uint8
+
+const everyRole Roles = 1<<Follower | 1<<PreCandidate | 1<<Candidate | 1<<Leader
+
+func only(r Role) Roles          { return 1 << (r & 7) } // the mask saves a check for overflow
+func (rs Roles) has(r Role) bool { return rs&only(r) != 0 }
+
+// Votes holds the possible values of votedFor in the current term. {Nil, 2} means that the server has not voted, or
+// has voted for 2.
+type Votes struct {
+	Any bool // it may have voted for anybody
+	Of  Set  // otherwise the candidates; [Nil] means no vote
+	By  Mark
+}
+
+func votedFor(id ID, by Mark) Votes { return Votes{Of: SetOf(id), By: by} }
+
+func (v *Votes) may(id ID) bool { return v.Any || v.Of.Has(id) }
+
+// one returns the vote if only one is possible.
+func (v *Votes) one() (id ID, known bool) {
+	if v.Any {
+		return Nil, false
+	}
+	return v.Of.one()
+}
+
+// is reports whether id is the only possible vote. It is a shortcut, and false for an id of 64 or more.
+func (v *Votes) is(id ID) bool { return !v.Any && v.Of == Set{low: 1 << id} }

@@ -1,0 +1,128 @@
+package spec
+
+// This file checks recorded states that also show the server's disk; see [Action.Stored]. With asynchronous writes, the disk lags
+// behind the memory. Only what is on the disk counts towards a majority, and a restart must keep it.
+
+// store takes what a line shows to be on the disk of s, and delivers the answers that have waited for it.
+func (m *Machine) store(s *server, disk *State) {
+	s.stored, s.storedBy = *disk, m.by
+	m.acknowledgesDisk(s)
+}
+
+func (m *Machine) acknowledgesDisk(s *server) {
+	disk := &s.stored
+
+	// A commit counts the copies of an entry of the leader's own term. The answer may leave after s has entered a later term.
+	leader := m.leaderOf(disk.LastTerm)
+	if leader == s.id {
+		m.countsOwnDisk(s)
+	} else if leader != Nil {
+		if acks := m.answersIn(m.server(leader), disk.LastTerm); acks != nil {
+			acks.matchOf(s.id).upTo(disk.LastIndex, m.by)
+		}
+	}
+}
+
+// storesVote records the vote of a state, if it has one, as being on the disk of s.
+func (m *Machine) storesVote(s *server, c *State) {
+	vote := ballot{term: c.CurrentTerm, candidate: c.VotedFor}
+	if vote.candidate == Nil || vote == s.lastVote {
+		return
+	}
+	s.lastVote = vote
+	s.disk.term.raise(c.CurrentTerm, m.by)
+	m.keepsVote(s, c.CurrentTerm, c.VotedFor)
+}
+
+// finishDisk makes the term and the vote that a line shows as stored bind s.
+func (m *Machine) finishDisk(s *server) {
+	s.disk.term.raise(s.stored.CurrentTerm, m.by)
+	m.storesVote(s, &s.stored)
+	if s.stored.VotedFor == Nil {
+		return
+	}
+	if votes := m.answersIn(m.server(s.stored.VotedFor), s.stored.CurrentTerm); votes != nil {
+		votes.granted.Add(s.id)
+	}
+}
+
+// hasStoredVote reports whether the vote that s has in memory may be on its disk.
+func (s *server) hasStoredVote(term uint64, candidate ID) bool {
+	disk := &s.stored
+	if disk.Has == 0 { // no line shows its disk
+		return true
+	}
+	return disk.CurrentTerm == term && (disk.Has&HasVote == 0 || disk.VotedFor == candidate)
+}
+
+// gatherVotes sets the votes with which s may win a term. One that was given before a crash of s may arrive after it.
+func (m *Machine) gatherVotes(s *server, term uint64) {
+	votes := m.answersIn(s, term)
+	if votes == nil {
+		return
+	}
+	for _, voter := range m.servers {
+		if voter == nil {
+			continue
+		}
+		if v, _ := voter.disk.vote(term); v.candidate == s.id {
+			votes.granted.Add(voter.id)
+		}
+	}
+	isOnlyVoter := m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) != Fails // nobody relies on its vote
+	if !isOnlyVoter && !s.hasStoredVote(term, s.id) {
+		votes.granted.Remove(s.id)
+	}
+}
+
+// countsOwnDisk limits the copy that leader s may count as its own to what it has stored.
+func (m *Machine) countsOwnDisk(s *server) {
+	if s.stored.Has&HasLastIndex == 0 || s.role != Leader {
+		return
+	}
+	own := Bound{0, m.by}
+	if s.stored.LastTerm == s.term.Lo.N {
+		own.N = s.stored.LastIndex
+	}
+	s.matchOf(s.id).Hi = own
+}
+
+// keepsStored checks that s restarts with the entries that it had stored. c is its state after the restart.
+func (m *Machine) keepsStored(s *server, c *State) {
+	stored := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
+	mayBeWiped := c.LastIndex == 0 && m.mayBeRemoved(s, s.configSince.Ref)
+	if stored.Run == 0 || c.Has&HasLastIndex == 0 || mayBeWiped {
+		return
+	}
+	if m.mayHold(s, stored) != Holds { // a write that replaces them may have ended just before the crash
+		return
+	}
+	loaded := Tip{c.LastIndex, m.Lineage.Find(c.lastTerm())}
+	truth := m.Lineage.Same(loaded, stored, stored.Index).unless(!m.believes(ShowsReceives) || c.lastTerm() > s.stored.LastTerm)
+	if b := m.breaks(RestartKeepsLog, s, truth); b != nil {
+		b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", m.Name(s.id), c.Last(), s.stored.Last())
+		m.because(b, s.storedBy, "stored log "+s.stored.Last())
+		b.Allowed = "a log that has " + s.stored.Last()
+		m.finish(b, "shows a log that ends at "+c.Last(), FieldLastIndex)
+	}
+}
+
+// becauseStored explains a missing majority by the disks that the servers have shown.
+func (m *Machine) becauseStored(b *Breach, s *server) {
+	if s.stored.Has == 0 {
+		return
+	}
+	describe := func(disk *State) string {
+		if b.Rule == ElectionQuorum {
+			return sprintf("term %d and votedFor %s", disk.CurrentTerm, m.Name(disk.VotedFor))
+		}
+		return "log " + disk.Last()
+	}
+	b.Message += sprintf("; on its own disk, %s has %s", m.Name(s.id), describe(&s.stored))
+	b.Help = `only what is "stored" counts towards a majority`
+	for _, other := range m.servers {
+		if other != nil && other.stored.Has != 0 {
+			m.because(b, other.storedBy, "stored "+describe(&other.stored))
+		}
+	}
+}
