@@ -209,7 +209,7 @@ bench-guard: build ## fail if a row of the benchmark is slower by half than in t
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@$(BENCH)
 	@go run ./internal/dev/bench/histories
-	@go test ./internal/ownlog/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1
+	@go test ./adapters/internal/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1
 	@go test ./ingest/observer -run '^$$' -bench Poll
 	@go run -C internal/dev/lab ./databases
 

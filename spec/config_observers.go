@@ -3,7 +3,7 @@ package spec
 import (
 	"cmp"
 
-	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
 // This file sets the voters of a server if they come from no log entry: the user has declared them, or a step turns a voter into

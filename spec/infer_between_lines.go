@@ -3,7 +3,7 @@ package spec
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
 // This file widens the possible states of a server by what it may have done between two of its lines: an election, an append or a

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // A convention is a fact about how a program logs, such as "each vote has a line when it arrives". The user states it in a mapping, or
 // it is learned from the lines. This file turns the conventions into settings of the machine. Above all, they decide which messages

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // This file finds lost commits in a trace that shows how long the logs are, but not the terms of their entries. If entry 7 is
 // committed and a later leader's log ends at 5, it lacks a committed entry, whatever lines are missing.

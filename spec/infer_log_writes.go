@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // Many programs log each write to a log, and neither its request nor where the log ends. In a whole run, a log is then
 // what its server's lines have written, apart from the no-op of an election, and from what a restart has lost.

@@ -3,7 +3,7 @@ package spec
 import (
 	"cmp"
 
-	"github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
 // This file infers the messages that a program does not log. If every step has a line, the other servers' lines bound those

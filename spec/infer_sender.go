@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // Many programs log a request only in the handler that receives it. It is a step of its sender all the same: that server has won
 // the term, has the entries, and has counted a majority for leaderCommit. This file judges that step if it has no line of its own.

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // A whole run begins in the initial state of Raft, and has a line for every step; see [Group.WholeRun]. The user declares
 // that with --whole-run. This file uses it to check more strictly: each server starts empty, and nothing happens between two lines.

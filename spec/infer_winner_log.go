@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // This file infers the log of a new leader from the start of its election, since many traces show it only there or in the request
 // for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/ownlog/conventions"
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // This file checks that a win or a commit does not depend on a vote or an entry that a restart has lost. A server may answer,
 // crash, and come back without it while the answer is still under way. That harms nobody, unless the majority needs this answer.

@@ -91,7 +91,7 @@ log cannot be read.`,
 
 // unmatched counts the lines of a log by outcome, and shows what the mapping misses.
 func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mapping, path string, most int) error {
-	var missed drafting.Missed
+	missed := drafting.NewMissed()
 	o := check.Options{Adapter: &check.Choice{Adapter: m.Adapter()}}
 	if err := decodeLogs(in, path, stdin, o, math.MaxInt, func(*check.Trace) decoder { return missed.See }, missed.End); err != nil {
 		return err

@@ -4,6 +4,9 @@ package skipped
 // WhyUnread is why a decoder ignores a line of which its user wants only the text. Nobody searches that for alarms and troubles.
 const WhyUnread = "not read"
 
+// WhyHeader is why the header of our own format is no step.
+const WhyHeader = "header"
+
 // Run is lines that follow each other in one log.
 type Run struct {
 	Log   int    // its number among the logs of the trace

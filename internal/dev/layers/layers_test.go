@@ -33,7 +33,7 @@ const module = "github.com/tracecheck/tracecheck"
 var may = map[string][]string{
 	".":           {"check", "report"}, // the public package
 	"spec":        {},
-	"conventions": {}, // internal/ownlog/conventions
+	"conventions": {}, // internal/conventions
 	"ruletopic":   {}, // internal/ruletopic
 	"invariants":  {"spec"},
 	"replay":      {"stall", "startover", "invariants", "judge", "assume", "spec"},
@@ -42,21 +42,20 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                        // internal/ownlog/names
-	"fragment":    {"ingest"},                                // internal/ownlog/fragment
-	"header":      {"names", "oldnames", "adapters", "spec"}, // internal/ownlog/header
+	"names":       {"ingest", "spec"},                                   // adapters/internal/names
+	"fragment":    {"ingest"},                                           // adapters/internal/fragment
+	"header":      {"skipped", "names", "oldnames", "adapters", "spec"}, // adapters/internal/header
 	"recording":   {"header", "fragment", "names", "plain", "adapters", "adapters/*", "ingest", "spec"},
-	"plain":       {"header", "fragment", "names", "adapters", "ingest", "spec"},    // internal/ownlog/plain, the adapter for plain JSON
-	"startover":   {"spec"},                                                         // internal/ownlog/startover
-	"envelope":    {},                                                               // internal/ownlog/envelope
-	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // internal/ownlog/rows
-	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // internal/ownlog/draft
+	"plain":       {"header", "fragment", "names", "adapters", "ingest", "spec"},    // adapters/internal/plain, the adapter for plain JSON
+	"startover":   {"spec"},                                                         // internal/startover
+	"envelope":    {},                                                               // adapters/internal/envelope
+	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // adapters/internal/rows
+	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // adapters/internal/draft
 	"adapters/*":  {"header", "envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen
 	"recordjson":  {"spec"}, // internal/recordjson
 	"skipped":     {},       // internal/skipped
-	"ownlog":      {},       // it has only doc.go, and each of its packages has a line here
 	"oldnames":    {},
 	"census":      {}, // internal/census
 	"stall":       {"spec"},
@@ -70,7 +69,7 @@ var may = map[string][]string{
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
 	"report":      {"stall", "huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
-	"check":       {"header", "recording", "oldnames", "plain", "names", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
+	"check":       {"recording", "oldnames", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
@@ -100,10 +99,10 @@ var may = map[string][]string{
 	"cmd/source":  {"systems", "cmd/ask", "check", "ingest"},
 	"cmd/metrics": {"health", "check", "report", "story", "ingest", "adapters", "spec", "oldnames"},
 	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},
-	"cmd/saved":   {"recording", "cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
+	"cmd/saved":   {"recording", "adapters/*", "cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
 	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "oldnames"},
 
-	"cmd/drafting":     {"skipped", "draft", "plain", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
+	"cmd/drafting":     {"skipped", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
 	"cmd/lostmetadata": {"check", "survivors", "replay", "adapters/*"},
 }
 
@@ -237,18 +236,23 @@ func room(dir string) string {
 	if name, is := strings.CutPrefix(dir, "story/internal/"); is {
 		return "story/" + name
 	}
-	if dir == "internal/jsonline" {
+	switch dir {
+	case "adapters/internal/jsonline", "adapters/internal/scan":
 		return "adapters"
+	case "adapters/recording":
+		return "recording"
+	}
+	if name, is := strings.CutPrefix(dir, "adapters/internal/"); is && may[name] != nil {
+		return name
 	}
 	if top == "internal" {
-		below = strings.TrimPrefix(below, "ownlog/")
 		name, _, _ := strings.Cut(below, "/")
 		return name
 	}
 	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {
 		return "recorders"
 	}
-	if top == "adapters" && deeper && below != "jsonline" && below != "internal/scan" {
+	if top == "adapters" && deeper && below != "jsonline" {
 		return "adapters/*"
 	}
 	return top
