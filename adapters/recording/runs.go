@@ -23,7 +23,8 @@ func (r *reader) beginsAgain(s *server, term uint64) bool {
 	followsHeader := t.headers != 0 && t.headers < headers
 	onlyRestarts := s.restartsNext && !t.isAnnounced
 	t.headers, t.highest = headers, max(t.highest, term)
-	return followsHeader && !onlyRestarts && term <= t.first && term < t.highest
+	isBackAtFirst := term <= t.first && term < t.highest
+	return followsHeader && !onlyRestarts && isBackAtFirst
 }
 
 func (r *reader) askAboutRuns() adapters.Outcome {
