@@ -168,7 +168,9 @@ func anyOf(ways []step) step {
 	return func(f *frame) {
 		f.spend(1)
 		for _, s := range ways {
-			s(f)
+			if s(f); f.hasEnough {
+				return
+			}
 		}
 	}
 }

@@ -177,6 +177,15 @@ func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
 	if c.explaining != nil {
 		return c.watchedField(r, name)
 	}
+	if slot, ok := c.slotOf(e.Args[0], env); ok {
+		return func(f *frame) (v value.Value) {
+			v, ok := value.At(f.local[slot], name, at)
+			if !ok {
+				v, at = value.Field(f.local[slot], name, at)
+			}
+			return v
+		}
+	}
 	return func(f *frame) (v value.Value) {
 		record := r(f)
 		v, ok := value.At(record, name, at)

@@ -18,6 +18,8 @@ type frame struct {
 	taken   []value.Value
 	record  bool // the arguments of each step go to taken
 
+	hasEnough bool `state:"-"` // a [Script] has found a way, and needs no other
+
 	entered []int // the watched actions on the way, see [entering]
 	madeBy  []int // those of the step that a property is asked about; may be nil
 

@@ -17,7 +17,9 @@ import (
 var models = strings.Fields("alias bags bits clock folds forall functions loops modules outer queue recursion repeat sequences sets steps unicode")
 
 // TestModels: the engine and the naive evaluator reach the same states.
-func TestModels(t *testing.T) {
+func TestModels(t *testing.T) { compareModels(t) }
+
+func compareModels(t *testing.T) {
 	for _, name := range models {
 		t.Run(name, func(t *testing.T) {
 			c := open(t, "testdata/"+name+".tla", Options{Work: 1e7, exact: true})

@@ -18,11 +18,20 @@ type routine struct {
 	run      [2]eval
 	state    [2]progress
 
-	known results // of the calls from outside, if it depends on its arguments only
+	known results   // of the calls from outside, if it depends on its arguments only
+	last  lastValue `state:"-"` // of a function
 
 	// Operators among the parameters are put in, so there is a routine for each choice of them.
 	operators []*binding // nil where a parameter is a value
 	others    []*routine
+}
+
+// lastValue is what a recursive function has returned last, within one application from outside. A body that names F[i - 1]
+// several times would otherwise take exponential time.
+type lastValue struct {
+	isApplied       bool // such an application is under way
+	way             int
+	argument, value value.Value
 }
 
 // progress says how far a routine is compiled.
@@ -110,14 +119,9 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 	c.growing = false // the memory of an invariant cannot be entered twice
 	c.within(r.home, func() { c.routine(r, way, primed) })
 	c.growing, c.judging = growing, judging
-	c.readsAll()
-	for _, p := range c.prefixes {
-		p.bad = true
-	}
-	for _, r := range c.choices {
-		r.bad = true
-	}
-	remembers := r.state[way] == finished && c.outside.hasLog() && c.isPure(r)
+	c.readsAnything()
+	isOutside := r.state[way] == finished
+	remembers := isOutside && c.outside.hasLog() && c.isPure(r)
 	return func(f *frame) value.Value {
 		if f.blind > 3 { // nobody knows when this ends
 			return value.Unknown
@@ -128,9 +132,9 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 			given = append(given, a(f))
 		}
 		if remembers && f.why == nil {
-			return r.known.evaluate(f, given, func(f *frame) value.Value { return r.enter(f, way, given) })
+			return r.known.evaluate(f, given, func(f *frame) value.Value { return r.apply(f, way, given, isOutside) })
 		}
-		return r.enter(f, way, given)
+		return r.apply(f, way, given, isOutside)
 	}
 }
 
@@ -138,6 +142,24 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 func (c *compiler) isPure(r *routine) bool {
 	isClosed := r.env == nil && r.home.with == nil
 	return isClosed && c.isConstant(meaning{closure: closure{body: r.def.Body, home: r.home}})
+}
+
+// apply is [routine.enter], unless a function has just had that argument.
+func (r *routine) apply(f *frame, way int, given []value.Value, isOutside bool) value.Value {
+	switch {
+	case !r.def.Function:
+		return r.enter(f, way, given)
+	case isOutside: // the names and variables that it reads may have other values now
+		defer func(outer lastValue) { r.last = outer }(r.last)
+		r.last = lastValue{isApplied: true}
+	case r.last.argument == given[0] && r.last.way == way:
+		return r.last.value
+	}
+	v := r.enter(f, way, given)
+	if r.last.isApplied && !v.Partly() {
+		r.last = lastValue{true, way, given[0], v}
+	}
+	return v
 }
 
 // enter evaluates the body of a routine.
@@ -225,6 +247,17 @@ func domainOf(function *syntax.Expr) *syntax.Expr {
 		return product.Args[0]
 	}
 	return product
+}
+
+// readsAnything notes a call of code that was compiled elsewhere. No invariant can remember a result that depends on it.
+func (c *compiler) readsAnything() {
+	c.readsAll()
+	for _, p := range c.prefixes {
+		p.bad = true
+	}
+	for _, r := range c.choices {
+		r.bad = true
+	}
 }
 
 // readsAll notes that the current expression may read any variable.

@@ -25,9 +25,12 @@ type binding struct {
 	memo  int
 	from  *origin
 
+	primed func() eval `state:"-"` // compiles the parameter of a [subroutine] under a prime; nil for any other name
+
 	// An operator, or an action that was passed as an argument. It is compiled where it is used.
 	closure
-	params []string
+	params    []string
+	withPrime *primedArgument `state:"-"` // nil for an operator or a variable
 
 	instance *syntax.Def // an INSTANCE in LET
 	routine  *routine    // a recursive operator in LET
@@ -60,6 +63,9 @@ func (c *compiler) bound(b *binding, primed bool) eval {
 		if b.memo >= 0 {
 			c.reads(b.memo)
 			c.sawSlot(b.memo, true)
+		}
+		if primed && b.primed != nil {
+			return b.primed()
 		}
 		return b.value
 	}
@@ -106,9 +112,12 @@ func (c *compiler) argument(e *syntax.Expr, env *scope, primed bool) (*binding, 
 	if m := c.resolve(e, env); m.bound != nil && len(m.args) == 0 {
 		return m.bound, -1
 	}
-	_, variable := c.isVariable(e, env)
-	if variable || c.isAction(e, env) { // a variable, an action, or a value after the step: evaluated where it is used
+	if _, isVariable := c.isVariable(e, env); isVariable {
 		return &binding{slot: -1, closure: closure{e, env, c.home}}, -1
+	}
+	if c.isAction(e, env) { // an action, or a value after the step
+		a := &primedArgument{slot: c.slot(), code: make(map[context]eval)}
+		return &binding{slot: -1, closure: closure{e, env, c.home}, withPrime: a}, a.slot
 	}
 	x, fixed := c.compile(e, env, primed)
 	if fixed {

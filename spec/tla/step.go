@@ -2,6 +2,7 @@ package tla
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -176,7 +177,7 @@ func (c *Checker) successors(from []*state, e *Event) []*state {
 	for seen := 0; len(from) > 0; from, seen = w.again.list[seen:], len(w.again.list) {
 		for _, s := range from {
 			w.from, f.now = s, s.values
-			f.everyPick(func() bool { run(f); return true })
+			f.everyPick(func() bool { run(f); return len(f.picked) > 0 && !c.hasShownState(e) })
 			if e.Action == "" && c.holds(e.After, s.values, s.values) != value.No { // [Next]_vars: perhaps nothing happened
 				c.found(s)
 			}
@@ -184,6 +185,22 @@ func (c *Checker) successors(from []*state, e *Event) []*state {
 		}
 	}
 	return w.found.list
+}
+
+// hasShownState reports whether a line shows all variables, and a step has led to just that state without an assumption.
+// No other pick of CHOOSE can add to that.
+func (c *Checker) hasShownState(e *Event) bool {
+	found := c.walk.found.list
+	if len(found) != 1 || found[0].assumed {
+		return false
+	}
+	for i, have := range found[0].values {
+		at := slices.IndexFunc(e.After, func(x Claim) bool { return x.about == i+1 && !x.whole.None() })
+		if at < 0 || have.Partly() || !value.Identical(value.Like(e.After[at].whole, have), have) {
+			return false
+		}
+	}
+	return true
 }
 
 // reach keeps the state after a step, unless the line shows another one.

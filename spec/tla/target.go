@@ -62,7 +62,7 @@ func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s st
 		return c.guard(e, env, then)
 	default:
 		body := func(then step) (s step) {
-			clear = c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+			clear = c.expand(e, m, env, c.init, func(inner *scope) { s = c.operatorAction(m, inner, seek && !hit, then) })
 			return s
 		}
 		if c.explaining != nil && m.def != nil && c.isAction(e, env) {
