@@ -24,8 +24,8 @@ var (
 	limit     = flag.Duration("limit", 0, "cut each run short after so long; by default never, and with -unattended after 150 s")
 	keep      = flag.String("keep", "", "keep the recordings below this folder")
 
-	// The gate has little time, and a slow machine or a failed download must not fail it.
-	unattended = flag.Bool("unattended", false, "fail only on a crash or a false violation, and skip a system that does not start")
+	// The gate has little time, and on a slow machine the logs may show less than the lab did.
+	unattended = flag.Bool("unattended", false, "fail only on a crash, a false violation, or a system that does not start")
 )
 
 // TestClusters plays scenarios with real clusters, and holds what tracecheck says of their logs to the truth.
@@ -111,7 +111,7 @@ func (p play) run(t *testing.T, j *judge) {
 		t.Logf("trying again: %v", err)
 		c, err = p.start(t)
 	}
-	if errors.Is(err, ErrUnavailable) || err != nil && *unattended {
+	if errors.Is(err, ErrUnavailable) {
 		t.Skip(err)
 	}
 	if err != nil {

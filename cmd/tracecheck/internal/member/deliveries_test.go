@@ -117,15 +117,12 @@ func TestJoinedDeliveries(t *testing.T) {
 	}
 }
 
-// eachSample runs a test on each sample that is one file. With -short it takes a part of them.
+// eachSample runs a test on each sample that is one file.
 func eachSample(t *testing.T, test func(*testing.T, []byte, *rand.Rand)) {
 	paths, err := filepath.Glob(*deliveryFiles)
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)
-	for i, path := range paths {
-		if testing.Short() && i%8 > 0 {
-			continue
-		}
+	for _, path := range paths {
 		t.Run(strings.TrimPrefix(path, samples), func(t *testing.T) {
 			src, err := ingest.Open(path, 0)
 			require.NoError(t, err)
