@@ -61,6 +61,7 @@ var servers = map[string]func() huntserver.Server{
 	},
 	"polls the time": func() huntserver.Server {
 		return huntserver.Server{Start: func(*huntserver.Node) {}, Propose: func([]byte) bool {
+			huntserver.Overdue.Store(true)
 			for end := time.Now().Add(time.Millisecond); time.Now().Before(end); {
 			}
 			return true
@@ -171,7 +172,7 @@ func TestStoppedClockIsExplained(t *testing.T) {
 
 func TestPollingIsExplained(t *testing.T) {
 	if testing.Short() {
-		t.Skip("the server spins for a quarter of a minute; make test-long runs it")
+		t.Skip("the server spins for three seconds; make test-long runs it")
 	}
 	why := start(t, "polls the time", "virtual").give(0, "c1", `{"type":"read","msg_id":1}`, "a loop that polls the time")
 	if !strings.Contains(why, "example_test.go:") {

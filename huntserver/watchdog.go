@@ -23,6 +23,9 @@ func (w *watchdog) endLine()   { w.progress.Add(1) }
 // longestWork is how long a goroutine may run without a pause. It is less than the hunt waits for a server.
 const longestWork = 12 * time.Second
 
+// hasWorkedTooLong reports whether longestWork has passed. The tests replace it, so that a busy machine cannot fail them.
+var hasWorkedTooLong = func(since time.Time) bool { return time.Since(since) > longestWork }
+
 // watch calls report once, if the server has been stuck on one line at two looks in a row, or has worked on it for too long.
 func (w *watchdog) watch(report func(why string)) {
 	var before uint64
@@ -32,7 +35,7 @@ func (w *watchdog) watch(report func(why string)) {
 		now, why := w.progress.Load(), ""
 		if now == before && now%2 == 1 {
 			stacks := make([]byte, 16<<20)
-			why = whyStuck(string(stacks[:runtime.Stack(stacks, true)]), time.Since(since) > longestWork)
+			why = whyStuck(string(stacks[:runtime.Stack(stacks, true)]), hasWorkedTooLong(since))
 		} else {
 			since = time.Now()
 		}
