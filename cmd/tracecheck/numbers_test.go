@@ -42,6 +42,12 @@ func parseTypes(t *testing.T, layout []byte) (l savedTypes) {
 	return l
 }
 
+// folderToday finds a package that states still name by its former path.
+var folderToday = strings.NewReplacer(
+	"internal/ownlog/recording", "adapters/recording", "internal/ownlog/conventions", "internal/conventions",
+	"internal/ownlog/startover", "internal/startover", "internal/ownlog/", "adapters/internal/", "internal/jsonline", "adapters/internal/jsonline",
+)
+
 // savedNumbers returns the numbers that a state holds without their names: the constants of saved
 // types, and the places of the rules in [spec.Counts]. The keys are "TYPE NAME".
 func savedNumbers(t *testing.T, layouts ...[]byte) map[string]string {
@@ -59,7 +65,7 @@ func savedNumbers(t *testing.T, layouts ...[]byte) map[string]string {
 		}
 	}
 	for folder := range folders {
-		paths, _ := filepath.Glob("../../" + folder + "/*.go")
+		paths, _ := filepath.Glob("../../" + folderToday.Replace(folder) + "/*.go")
 		for _, path := range paths {
 			file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 			require.NoError(t, err)
