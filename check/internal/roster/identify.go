@@ -142,7 +142,9 @@ func (l anonymous) ownLeader(strangers []*stranger) *stranger {
 		return nil
 	}
 	for _, m := range strangers {
-		if l.server.sum.leaders[m.Address] {
+		// A log with only warnings hides an election, but no server misses or hears itself.
+		isPeer := max(l.server.sum.contacts[m.Address], l.server.sum.contacts[m.ID]) > named
+		if l.server.sum.leaders[m.Address] && !isPeer {
 			return m
 		}
 	}

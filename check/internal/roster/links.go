@@ -129,6 +129,9 @@ func linkByFileNames(d *directory, p partition) {
 // liesBeside reports whether the logs of two servers are named like n1.log and n2.log, or like n1/etcd.log and n2/etcd.log.
 func (s *Server) liesBeside(other *Server) bool {
 	a, b := s.path(), other.path()
+	if a == b && s.part() != nil && other.part() != nil { // within one file the prefixes count, as they do on a pipe
+		a, b = s.part().Name, other.part().Name
+	}
 	isNumbered := logname.Unnumbered(filepath.Base(a)) != filepath.Base(a)
 	return logname.ArePeers(a, b) && (filepath.Dir(a) == filepath.Dir(b) || !isNumbered && filepath.Base(a) == filepath.Base(b))
 }
