@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/replay"
 )
 
@@ -14,6 +15,9 @@ import (
 // passHeadline returns the size of a trace that conforms, and one statement: the worst news, if there is any.
 func (r *Report) passHeadline() string {
 	news := cmp.Or(r.gravest(), r.worstOfState(), r.worstIncident(false))
+	if r.Health.Word() == health.Unknown && r.healthExitCode() == 0 { // a crash loop then says more than that its server is away
+		news = cmp.Or(r.gravest(), r.worstIncident(true), news)
+	}
 	if r.isDownUnplanned() { // the line begins with "down", and must say why
 		news = r.worstOfState()
 	}

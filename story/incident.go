@@ -34,8 +34,9 @@ type Incident struct {
 // incidentOf tells what a finder has found.
 func incidentOf(found *find.Incident) *Incident {
 	i := &Incident{
-		Kind: found.Kind, Server: found.Server, From: found.From, To: found.To, With: found.With, Ground: found.Ground, found: *found,
+		Kind: found.Kind, Server: found.Server, From: found.Date(), To: found.To, With: found.With, Ground: found.Ground, found: *found,
 	}
+	i.found.From = i.From
 	for _, c := range found.Evidence {
 		i.Evidence = append(i.Evidence, Clue{c.Place, tellClue(c, found)})
 	}

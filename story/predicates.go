@@ -200,9 +200,9 @@ func ofProcess(i *find.Incident) string {
 	switch d := i.Detail.(type) {
 	case find.Ending:
 		if i.IsBackUnlogged {
-			return ending(d, i.From) + ". Its log ends there" + endedBy(", but another one shows it back", i)
+			return ending(d) + ". Its log ends there" + endedBy(", but another one shows it back", i)
 		}
-		return ending(d, i.From) + endedBy(", and restarted", i)
+		return ending(d) + endedBy(", and restarted", i)
 	case find.SecondStart:
 		return fmt.Sprintf("was started %s more, although no line shows that its earlier process had ended. %s %s",
 			phrase.Times(d.Times), prose.Choose(d.Times, "The new process", "Each new process"), endedWith(d.Error))
@@ -241,18 +241,18 @@ var mannerWords = map[find.Manner]string{
 	find.OrderlyOnDisk:   "was shut down in order",
 }
 
-// ending says how and when a process ended. Reports print the time of from in front of the sentence.
-func ending(d find.Ending, from Place) string {
+// ending says how and when a process ended. Reports print its date in front of the sentence.
+func ending(d find.Ending) string {
 	how := mannerWords[d.How] + phrase.Aside(d.Words)
 	switch {
 	case d.How == find.WithError:
 		return endedWith(d.Words)
 	case d.BeforeLines:
 		return how + " before these lines"
-	case d.After.Ref == from.Ref && from.Time != 0:
+	case d.After.Time != 0:
 		return how + " at this time or later"
 	}
-	return how + phrase.ClockAt("at some time after", d.After, from)
+	return how
 }
 
 func endedWith(words string) string {

@@ -38,6 +38,14 @@ var recordedHealths = []struct {
 	{"../samples/nuraft/recorded-quorum-back/trace", "", health.Works, "server 3 leads"},
 	// All were killed. Two came back empty and elected each other, and three acknowledged writes are gone.
 	{"../samples/nuraft/recorded-two-wiped/trace", "", health.Unknown, "came back without its data"},
+	// The leader of openraft was paused, and has caught up. No line shows that.
+	{"../samples/openraft/recorded-leader-paused/trace", "", health.Unknown, "The last leader seen is server 2"},
+	// A follower was wiped, and never caught up. No line shows that either.
+	{"../samples/openraft/recorded-wiped/trace", "", health.Unknown, "came back without its data"},
+	// Two members of etcd were killed. This is only the log of the third.
+	{"testdata/alone/etcd-survivor.log.gz", "", health.Down, "no majority"},
+	// The leader of etcd stood still for three seconds, and then followed the writer of this log.
+	{"testdata/alone/etcd-successor.log.gz", "", health.Unknown, "etcd-3 leads"},
 	// SeaweedFS logs only the errors of hashicorp/raft. Its third server started ten seconds late.
 	{"testdata/present/late-start", "", health.Unknown, "--node NAME=FILE"},
 	// Its leader was killed, and the next one complains to the end.
@@ -125,5 +133,17 @@ func TestComplaintsThatStopLeaveAMemberUnknown(t *testing.T) {
 		reports := reportsOn(t, complaintsOfConsul(quiet))
 		require.Len(t, reports, 1)
 		require.Equal(t, want, reports[0].Health.Word(), "after %d s", quiet)
+	}
+}
+
+// TestCrashIsDatedByItsLastLine: a real controller of Kafka goes on with synthetic lines. It writes routine ones until the evening,
+// vanishes, and fails to start the next morning.
+func TestCrashIsDatedByItsLastLine(t *testing.T) {
+	_, text := checkRecorded(t, "testdata/alone/kafka-vanishes.log.gz", "")
+	for _, want := range []string{
+		"server 1 crashed twice;", "21:38:30 Server 1 went down", "restarted at 09:00:04 (11.4 h later)", "line 190 its last line",
+		"the lines do not show that it still leads",
+	} {
+		require.Contains(t, text, want)
 	}
 }

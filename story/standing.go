@@ -22,7 +22,7 @@ func (s *Story) Witness() string {
 
 // WorstAtEnd is [State.Worst], and says of one server's log that it ends without a leader.
 func (s *Story) WorstAtEnd() string {
-	if s.State != nil {
+	if s.State != nil && s.State.Worst != "" {
 		return s.State.Worst
 	}
 	if w := s.found.Witness; w != nil && w.Stance == present.Seeking {

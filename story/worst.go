@@ -88,7 +88,8 @@ func (s *Story) tellCrashes(all []*Incident) string {
 		return text + first.forAWhile()
 	}
 	text += " " + phrase.Times(len(all))
-	if span := limit.Span(last.From.Time - first.From.Time); first.From.Time != 0 && span >= limit.Second {
+	areDated := first.From.Time != 0 && !first.found.IsVague() && !last.found.IsVague()
+	if span := limit.Span(last.From.Time - first.From.Time); areDated && span >= limit.Second {
 		text += fmt.Sprint(" in ", span)
 	}
 	return text

@@ -99,6 +99,11 @@ func (s System) longest(of func(*systems.System) time.Duration) (longest time.Du
 	return longest
 }
 
+// HidesHealth is [systems.System.HidesHealth]. It is no method, because users can reach those.
+func HidesHealth(s System) bool {
+	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.HidesHealth })
+}
+
 // MissesFollowers is [systems.System.MissesFollowers].
 func (s System) MissesFollowers() bool {
 	return slices.ContainsFunc(s.candidates(), func(c *systems.System) bool { return c.MissesFollowers })

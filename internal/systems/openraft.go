@@ -8,8 +8,11 @@ var Openraft = &System{
 	Library:  true,
 	Adapters: []string{"openraft"},
 
+	// A leader of 0.10 warns only once of a follower that is gone, and never of one that does not catch up. One of 0.9 logs no return.
+	HidesHealth: true,
+
 	Alarms: []Message{
-		// The leader says this of another server, so it is no reason to repair the one that wrote it.
+		// The leader says this of another server, so it is no reason to repair the one that wrote it. Only a debug build has it.
 		{
 			Text:     "follower log reversion is not allowed",
 			Pattern:  `follower log reversion is not allowed.*`,
@@ -27,5 +30,10 @@ var Openraft = &System{
 			Versions: "0.10",
 			Built:    `inverted log order in log store: last_log_id(T1-N1.5) < last_purged_log_id(T1-N1.9); the log store is corrupted`,
 		},
+	},
+
+	Ordinary: []string{
+		"RPCError err=", "ReplicationCore recv RPCError", "update progress error", "backoff mode: drain events", "no update to inflight data",
+		"A message will be ignored because vote changed", "error=seen a higher vote",
 	},
 }

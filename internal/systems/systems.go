@@ -34,6 +34,8 @@ type System struct {
 	MissesFollowers bool
 	// MissesPeers says that every server, and not only the leader, keeps logging a peer that it does not reach.
 	MissesPeers bool
+	// HidesHealth says that its logs may show neither that a member has failed nor that it is back, so they leave the health unknown.
+	HidesHealth bool
 
 	// RemovesForGood says that a member which was removed can never join again with its data, because that has its id.
 	RemovesForGood bool

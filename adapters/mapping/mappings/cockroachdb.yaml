@@ -16,7 +16,7 @@ profile: {selfVoteOnTimeout: true, bootstrapTerm: 5}
 envelope:
   regexp: '^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\b(?:r(?P<group>\d+)/\d+[^\]]*|n\d+)\] (?:\d+ +)?(?P<message>[‹]?(?P<server>[0-9a-f]+)[›]? .* at term .*|.*(?:have been waiting .* for proposing|raft status: |outgoing Raft queue to node ).*)'
   mark: ' at term '
-detect: ['^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br\d+/\d+[^\]]*\] .*(?:became (?:pre-)?(?:candidate|follower|leader) at term \d+|have been waiting|unable to serve request|slow lease acquisition)', 'github\.com/cockroachdb/cockroach/pkg/', '"raftState":"State\w+"', 'replica unavailable: \(n\d+,s\d+\)', '^[IWEF]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} \d+ [\w/.@-]+\.go:\d+ .*\[(?:[\w,-]+,)?n\d+\b']
+detect: ['^I\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\bconfig\] .*\bbinary: (?:‹)?CockroachDB ', '^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br\d+/\d+[^\]]*\] .*(?:became (?:pre-)?(?:candidate|follower|leader) at term \d+|have been waiting|unable to serve request|slow lease acquisition)', 'github\.com/cockroachdb/cockroach/pkg/', '"raftState":"State\w+"', 'replica unavailable: \(n\d+,s\d+\)', '^[IWEF]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} \d+ [\w/.@-]+\.go:\d+ .*\[(?:[\w,-]+,)?n\d+\b']
 node: '^[A-Z]\d{6} [^\[]*\[(?:T\d+,|V\w+,)*(?P<node>n\d+)[,\]]'
 drift: '\b(?:became \S+ at term|(?:cast|rejected|sent|received) Msg(?:Pre)?Vote)'
 lines:

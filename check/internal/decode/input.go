@@ -66,7 +66,7 @@ func (s *Stream) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
 
 func (s *Stream) Flaws() []spec.Breach { return s.flaws() }
 
-func (s *Stream) SkipQuiet() { s.Skim(s.Skimming(0)) }
+func (s *Stream) SkipQuiet() { s.Skim(s.Skimming(SignOfLife)) }
 
 // SignOfLife is how often a log of a cluster delivers a quiet line. It stays below the shortest pause that counts in the story.
 const SignOfLife = 450 * time.Millisecond

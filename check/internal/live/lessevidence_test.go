@@ -20,6 +20,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 var lessSeeds = flag.Int("less-seeds", 7, "how many parts of each recording TestLessEvidence tries; -short tries two")
@@ -79,7 +81,10 @@ func healthsOfFiles(t *testing.T, logs []serverLog) (lines []string) {
 func attach(t *testing.T, logs []serverLog) *simulation {
 	var o drive.Options
 	o.Live = true
-	s := newSimulation(t, o)
+	return newSimulation(t, o).pipeIn(logs)
+}
+
+func (s *simulation) pipeIn(logs []serverLog) *simulation {
 	var lines []recordedLine
 	for _, log := range logs {
 		for _, text := range log.lines {
@@ -141,7 +146,7 @@ func lessOf(logs []serverLog, ways int, random *rand.Rand) (kept []serverLog, wh
 }
 
 // TestLessEvidence: with only some servers, the last lines or the warnings, a cluster that takes writes is never down. One that is
-// down never works, if a line that is kept shows its trouble.
+// down never works, if a line that is kept shows its trouble. However those lines arrive, they end in the same health.
 func TestLessEvidence(t *testing.T) {
 	seeds := *lessSeeds
 	if testing.Short() {
@@ -154,10 +159,15 @@ func TestLessEvidence(t *testing.T) {
 			logs := logsIn(t, folder)
 			for seed := range seeds {
 				kept, what := lessOf(logs, 1+(n+seed)%allWays, seeded(fmt.Sprint(folder, seed)))
+				closing := assertOneHealth(t, kept, folder+what)
 				if opposite == works && !slices.ContainsFunc(kept, showsOutage) {
 					continue
 				}
-				files, live := strings.Join(healthsOfFiles(t, kept), "\n"), strings.Join(attach(t, kept).healthsWithin(time.Minute), "\n")
+				said := attach(t, kept).healthsWithin(time.Minute)
+				if n := len(said); n > 0 && strings.Contains(said[n-1], isDown) {
+					assert.Equal(t, health.Down, closing, "%s forgets its outage:%s", folder, what)
+				}
+				files, live := strings.Join(healthsOfFiles(t, kept), "\n"), strings.Join(said, "\n")
 				assert.NotContains(t, files, opposite, "%s as files:%s", folder, what)
 				assert.NotContains(t, live, opposite, "%s live:%s", folder, what)
 				tried++
@@ -169,6 +179,49 @@ func TestLessEvidence(t *testing.T) {
 	}
 	t.Logf("%d of %d parts are degraded or down, both as files and live", decided, tried)
 	require.Greater(t, 8*decided, tried, "the parts show too little to prove anything")
+}
+
+// assertOneHealth demands that a watcher's last health is that of its closing report, and of the same bytes as a file. It returns that
+// health. The watcher's clock stands still, because a silence after the last line is evidence that a file does not have.
+func assertOneHealth(t *testing.T, logs []serverLog, what string) health.Word {
+	var o drive.Options
+	o.Live = true
+	s := newSimulation(t, o)
+	s.clock = func() time.Time { return time.Unix(0, 0) }
+	s.pipeIn(logs).healthsWithin(time.Minute)
+	var watched []*report.Report
+	for _, d := range s.drivers {
+		watched = append(watched, &report.Report{Health: d.ClusterHealth()})
+	}
+	last := worstHealth(watched)
+
+	var closing []*report.Report
+	results, _ := s.end(true, time.Time{}) // lines that nobody recognises show no health
+	for _, r := range results {
+		closing = append(closing, r.Report)
+	}
+	assert.Equal(t, last, worstHealth(closing), "the closing report of %s", what)
+
+	var text []byte
+	for _, log := range logs {
+		for _, line := range log.lines {
+			text = fmt.Appendf(text, "%s  | %s\n", log.name, bytes.TrimRight(line, "\n"))
+		}
+	}
+	path := filepath.Join(t.TempDir(), "pipe.log")
+	require.NoError(t, os.WriteFile(path, text, 0o600))
+	ofFile, _ := CheckFiles([]string{path}, drive.Options{})
+	assert.Equal(t, last, worstHealth(ofFile), "the file of %s", what)
+	return last
+}
+
+func worstHealth(reports []*report.Report) health.Word {
+	for _, word := range health.WorstFirst {
+		if slices.ContainsFunc(reports, func(r *report.Report) bool { return r.Health.Word() == word }) {
+			return word
+		}
+	}
+	return health.Unknown
 }
 
 func foldersOf(t *testing.T, patterns []string) (all []string) {

@@ -3,6 +3,7 @@ package live
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -56,7 +57,7 @@ func (g *liveLog) skimming() ingest.Skim {
 	case t.merged != nil:
 		return t.merged.Skimming(g.queue.server)
 	default:
-		return t.single.Skimming(0)
+		return t.single.Skimming(decode.SignOfLife)
 	}
 }
 

@@ -175,7 +175,8 @@ func termOf(a *spec.Action, isStep bool) (term uint64, r role, moves, hasLeader 
 		if a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader {
 			r = causes
 		}
-		return term, r, r == causes || a.Kind == spec.BecomeFollower, a.Kind == spec.BecomeLeader
+		namesLeader := a.Kind == spec.Observe && a.Note.Kind == spec.LeadsTerm
+		return term, r, r == causes || a.Kind == spec.BecomeFollower, a.Kind == spec.BecomeLeader || namesLeader
 	}
 	if a.Note.Kind == spec.LeadsTerm {
 		return a.Note.Term, learns, true, true

@@ -24,7 +24,7 @@ type analysis struct {
 	groups      int           // how many have had a leader
 	end         instant       // the time of the last line
 	merged      bool          // each server has a log of its own
-	excerpt     bool          // there is one log, and it does not go on
+	endless     bool          // more lines may come
 
 	label        func(record.ServerRef) string                // see [record.Watch.Label]
 	addresses    func(record.ServerRef) []string              // see [record.Watch.Addresses]
@@ -147,7 +147,7 @@ func (all events) where(is func(*event) bool) (some events) {
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func analyse(w *record.Watch, skewed bool) *analysis {
 	q := &analysis{
-		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
+		word: w.Word(), named: make(map[string]*server), merged: w.Merged, endless: w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
 		isObserver: w.IsObserver, untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
@@ -171,7 +171,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		q.leaveCauseOpen(i)
 		i.limit(basisFor(w, q.named[i.Server].log, q.basis))
 	}
-	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(timeOf(a.From), timeOf(b.From)) })
+	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.Date().Time, b.Date().Time) })
 	if !skewed {
 		q.findOutages()
 	}
@@ -225,7 +225,7 @@ func (q *analysis) gather(w *record.Watch) {
 	}
 	terms.sort()
 	q.identify(w)
-	if q.group != nil && !q.skewed && (!q.excerpt || hasEmptyLogs) {
+	if q.group != nil && !q.skewed {
 		if e := q.earlierLeader(terms, q.group); e != nil {
 			terms = slices.Insert(terms, 0, e)
 		}

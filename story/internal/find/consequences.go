@@ -10,10 +10,10 @@ import (
 
 // This file decides which moments of a timeline only follow from an incident, and which say something of their own.
 
-// separate reports whether a moment in an excerpt is trouble of its own, although it falls into an incident: it has its own
+// separate reports whether a moment in the only log is trouble of its own, although it falls into an incident: it has its own
 // next step, or the server fails to reach another one than that of the incident.
 func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
-	if !s.excerpt || m.Kind != record.Troubled {
+	if !s.oneWitness || m.Kind != record.Troubled {
 		return false
 	}
 	if m.Complaint.Kind != spec.CannotReach || m.Complaint.Cause == spec.NoCause {

@@ -139,7 +139,8 @@ func (q *analysis) unreached(s *server) {
 		task, isSetting := settingTasks[cause]
 		replaced := slices.ContainsFunc(ep.events, func(e *event) bool { return e.Kind == record.BecameLeader })
 		isClearError := cause == spec.Refused || isSetting
-		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.at()) // the lines may end before it has lasted
+		isLastWord := !q.endless && s.log == nil && s.contact(ep.from()) == nil // the lines may end before it has lasted
+		stillLost := isLastWord && !first.by.beganEmpty(first.at())
 		lasts := ep.until.since(first.at()) >= limit.Overlooked || s.reachedLate(ep) || stillLost && isClearError
 		certain := isClearError || slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w.trusted(ep) })
 		if isAtFault := replaced || s.succeededBy(ep) || lasts && certain; !isAtFault {

@@ -1,6 +1,7 @@
 package find
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
@@ -85,7 +86,17 @@ type Incident struct {
 	lostMajority  *leadership // the one that lost its majority by this absence; usually nil
 
 	settled instant // until when its consequences may be logged
-	vague   bool    // it began at some time before From
+	vague   bool    // no line shows when it began
+}
+
+// IsVague reports whether the incident may have begun long after its date. No span may be measured from it.
+func (i *Incident) IsVague() bool { return i.vague }
+
+// Date returns the line under which the incident is told. For a process that has vanished, that is its own last line, even if From is
+// its restart because so old a line explains nothing.
+func (i *Incident) Date() record.Place {
+	ending, _ := i.Detail.(Ending)
+	return cmp.Or(ending.After, i.From)
 }
 
 // Outage is a stretch in which no leader of a group is seen.

@@ -28,7 +28,7 @@ type Leaders struct {
 // leaders sums up the leaderships.
 func (q *analysis) leaders() Leaders {
 	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), IsShutDown: q.now().IsShutDown()}
-	showsEnd := q.groups == 1 && !q.excerpt && !q.untested
+	showsEnd := q.groups == 1 && !q.untested
 	for _, o := range q.leaderships {
 		l.Last, l.LastTerm = o.leader.name, o.from.Note.Term
 		l.Unended = o.outage && showsEnd && !l.IsShutDown

@@ -47,7 +47,7 @@ type Analysis struct {
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	isOver       func(*record.Moment) bool          // see [analysis.isOver]; may be nil
 	isAlarmOver  func(spec.Ref, bool, bool) bool    // see [analysis.isAlarmOver]; may be nil
-	excerpt      bool                               // there is one log, and it does not go on
+	oneWitness   bool                               // no other log explains what this one complains of, so more of that is told
 	bootstrapped instant                            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 	endings      map[string][]stretch               // when each server had no process, by its name
 }
@@ -106,7 +106,7 @@ func (s *Analysis) explain(q *analysis) {
 	}
 	bootstrapped := q.bootstrapped()
 	for _, part := range append([]*Analysis{s}, s.Parts...) {
-		part.bootstrapped, part.excerpt, part.isOver = bootstrapped, q.excerpt, q.isOver
+		part.bootstrapped, part.oneWitness, part.isOver = bootstrapped, !q.merged, q.isOver
 	}
 }
 

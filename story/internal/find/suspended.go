@@ -10,7 +10,7 @@ import (
 // suspensions finds when a process ran while its Raft did not, as a sealed Vault does.
 func (q *analysis) suspensions(s *server) {
 	all := s.split()
-	showsRaft := q.system.StartsSealed() && !q.excerpt // or an earlier incarnation has a line for the start of Raft
+	showsRaft := q.system.StartsSealed() // or an earlier incarnation has a line for the start of Raft
 	for k, l := range all {
 		var next *incarnation
 		if k+1 < len(all) {

@@ -75,7 +75,7 @@ func (c *Cluster) dateOfEnding(s *server) record.Place {
 
 // waitsToBeUnsealed reports whether a process has started on its old data, in a system whose Raft then waits for an operator.
 func (c *Cluster) waitsToBeUnsealed(s *server) bool {
-	if !c.System.StartsSealed() || s.Start == nil || c.isExcerpt() {
+	if !c.System.StartsSealed() || s.Start == nil {
 		return false
 	}
 	isAtWork := s.RaftStarted.Known() || s.Resumed.Known() || isAfter(s.contact(), s.Start.Place)
@@ -193,7 +193,7 @@ func (c *Cluster) showsAway(l *link) bool {
 	isSilent := s.isSilentSince(since) && !c.hasLostOnlyOneLink(l)
 	isRefused := l.Cause == spec.Refused
 	switch {
-	case c.isReplacedSilently(s) && isAfter(l.Missed.Last, s.lastLine()): // had it run, it would have said that it steps down
+	case c.isLogGiven(s) && c.isReplacedSilently(s) && isAfter(l.Missed.Last, s.lastLine()): // had it run, it would have said that it steps down
 		return true
 	case isSilent && witness.staysAlone(): // a candidate need not log each failure. A firewall may close a connection too
 		hasClosed := l.Cause == spec.Closed && !c.any(func(other *server) bool { return other.IsBound && other != s })

@@ -60,7 +60,6 @@ type lead struct {
 func Read(w *record.Watch, s Setting) *Cluster {
 	c := &Cluster{Setting: s, watch: w, named: make(map[string]*server), addresses: w.LatestAddresses()}
 	c.readWriters()
-	c.end.Time = max(c.end.Time, record.LatestTime(w))
 	for _, s := range slices.Clone(c.servers) {
 		c.readLinks(s)
 	}
@@ -102,7 +101,7 @@ func (c *Cluster) readWriters() {
 func (c *Cluster) readLeads() {
 	now := c.watch.Present()
 	all := slices.Collect(maps.Values(now.Leads))
-	mayShowLeader := c.watch.Groups != nil && len(c.watch.Groups.List) == 1 && !c.Skewed && !c.isExcerpt()
+	mayShowLeader := c.watch.Groups != nil && len(c.watch.Groups.List) == 1 && !c.Skewed
 	if all == nil && now.Shown != nil && mayShowLeader {
 		shown := *now.Shown
 		shown.Group = c.watch.Groups.List[0]
@@ -143,8 +142,12 @@ func (c *Cluster) readGroup() {
 		c.group = groups.List[0]
 		for k := range c.group.Servers() {
 			id := spec.ID(k + 1)
-			if name := c.watch.Label(record.ServerRef{Group: c.group, ID: id}); c.named[name] == nil && c.group.Current(id) == id {
+			name := c.watch.Label(record.ServerRef{Group: c.group, ID: id})
+			switch s := c.named[name]; {
+			case s == nil && c.group.Current(id) == id:
 				c.server(name).isOnlyNamed = true
+			case s != nil && c.hasObservers(): // each step of KRaft has the id of its node
+				s.hasID = true
 			}
 		}
 	}
@@ -165,8 +168,14 @@ func (c *Cluster) emptyLogs() (paths []string) {
 
 func (c *Cluster) hasSeveralLogs() bool { return c.watch.Merged || c.emptyLogs() != nil }
 
-// isExcerpt reports whether there is one log, and it does not go on. It does not show what the other servers did.
-func (c *Cluster) isExcerpt() bool { return !c.hasSeveralLogs() && !c.watch.Endless }
+// isLogGiven reports whether the lines of a server would be here if it had written any. Only then does its silence mean something.
+func (c *Cluster) isLogGiven(s *server) bool {
+	if s.log != nil || s.HasSpoken {
+		return true
+	}
+	withoutLog := c.where(func(member *server) bool { return member.log == nil && !member.isRemoved() })
+	return len(c.emptyLogs())+len(c.where((*server).isNameless)) >= len(withoutLog) // so one of those logs is its own
+}
 
 // age returns how long ago a line was written. A live check's clock runs on after the last line.
 func (c *Cluster) age(line record.Place) limit.Span { return record.Between(line, c.end) + c.Silence }

@@ -106,7 +106,7 @@ func isAmong(all []Standing, s *server) bool {
 // Witness returns how the last writer of the only log stands, or nil.
 func (c *Cluster) Witness() *Standing {
 	writers := c.where(func(s *server) bool { return s.HasSpoken })
-	isOneLog := !c.watch.Merged && !c.watch.Endless && c.Basis.Under().Of(assume.OneWriter) == nil
+	isOneLog := !c.watch.Merged && c.Basis.Under().Of(assume.OneWriter) == nil
 	if !isOneLog || c.HasSeveralGroups() || writers == nil {
 		return nil
 	}

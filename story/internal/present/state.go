@@ -73,10 +73,15 @@ func (c *Cluster) State(unclear bool) *State {
 	}
 	unclear = unclear || c.Skewed
 	switch {
-	case c.isExcerpt() && now.Full.Known() && !c.watch.Untested: // the alarm holds for all members
+	case c.end.Time == 0 && now.Full.Known(): // the alarm holds for all members, and needs no times
 		return now
-	case c.isExcerpt(), c.end.Time == 0, c.HasSeveralGroups() && unclear && !now.Stopped:
+	case c.end.Time == 0, c.HasSeveralGroups() && unclear && !now.Stopped:
 		return nil
+	case advice.HidesHealth(c.System):
+		for _, name := range names(c.servers) {
+			now.Members = append(now.Members, health.Member{Name: name, Condition: health.Unseen})
+		}
+		return now
 	}
 	var last *lead
 	isOneCluster := !unclear && !c.isSplit()
@@ -140,7 +145,7 @@ func (c *Cluster) followLast(now *State, last *lead) {
 		now.Unseen, now.Leaderless = unseen.name, record.Place{}
 	case !now.Leaderless.Known():
 		now.Adrift = c.Standings(Idle, Seeking)
-	case c.isOutageStale(now), c.mayHideElection(now):
+	case c.isOutageStale(now), c.mayHideElection(now), c.mayFollowUnseen(now):
 		now.Leaderless = record.Place{}
 	case c.Standings(Seeking) == nil: // no server says by itself that it has no leader
 		if now.RestsOn = c.Basis.Under(last.Elected.Ref, now.Leaderless.Ref).MayInvent(); now.RestsOn != nil {
@@ -168,12 +173,29 @@ func (c *Cluster) mayHideElection(now *State) bool {
 	return c.any(mayHaveWon) && !c.majority(isOut)
 }
 
+// mayFollowUnseen reports whether a server has given up its campaign since the leader was lost. It may have heard a winner whose log is
+// absent.
+func (c *Cluster) mayFollowUnseen(now *State) bool {
+	hasYielded := func(s *server) bool {
+		return isAfter(s.Heard, now.Leaderless) && !s.isAlone() && !s.mayHaveLeft()
+	}
+	mayHaveWon := func(s *server) bool { return !c.isLogGiven(s) && !now.isAway(s) && !s.isRemoved() }
+	return c.any(hasYielded) && c.any(mayHaveWon) && !c.majority(now.isAway)
+}
+
 // isFollowed reports whether some log shows a server that runs, and has not lost a leader whose own log is missing.
 func (c *Cluster) isFollowed(now *State, leader *server) bool {
 	return c.any(func(s *server) bool {
 		runs := s.HasSpoken && !now.isAway(s) && !c.hasEndedLog(s)
-		return s != leader && runs && !s.isAlone() && !s.staysAlone()
+		hasLeader := !s.isAlone() && !s.staysAlone() && !s.mayHaveLeft()
+		return s != leader && runs && hasLeader
 	})
+}
+
+// mayHaveLeft reports whether a server's log ends in a campaign, or with the end of a process. A candidate may still hear a deposed
+// leader, and that an earlier process has outlived a failed start is only a guess.
+func (s *server) mayHaveLeft() bool {
+	return s.log != nil && (s.log.Campaigning != nil || record.EndsWithExit(s.log))
 }
 
 // adrift returns the servers that still run without a leader, although there is one.
@@ -273,7 +295,7 @@ func (c *Cluster) leadersByOwnLogs(now *State, isOneCluster bool) bool {
 		now.Rivals, now.RestsOn = leaders, c.Basis.Under(leaders[0].Since.Ref, leaders[1].Since.Ref).Of(assume.OneCluster)
 	}
 	now.Away = slices.DeleteFunc(now.Away, func(a Absence) bool { return isAmong(now.Adrift, c.named[a.Server]) })
-	showsAbsence := c.hasSeveralLogs() && isOneCluster && len(now.Away)+len(now.Adrift) > 0
+	showsAbsence := isOneCluster && len(now.Away)+len(now.Adrift) > 0
 	return len(leaders)+len(seekers) > 0 || now.Follower != "" || showsAbsence
 }
 

@@ -66,7 +66,10 @@ func (c *Cluster) listMembers(now *State, last *lead) {
 		}
 	}
 	if withoutLog != nil {
-		now.Nameless, now.WithoutLog = names(nameless), names(withoutLog)
+		now.WithoutLog = names(withoutLog)
+	}
+	if withoutLog != nil && c.hasSeveralLogs() { // a name serves only to match a log with what the others say of its server
+		now.Nameless = names(nameless)
 	}
 	pairs := min(len(writers), len(withoutLog)+len(c.where(c.isRemovedWithoutLog)))
 	for _, writer := range writers[:pairs] {

@@ -23,7 +23,6 @@ type journal struct {
 	runs    map[run]*Observation // the observations that a repeated line extends
 	trouble int64                // when a peer was last lost or a leader elected
 	changes uint64               // counts the lines that added something
-	latest  int64                // see [LatestTime]
 
 	spare *Observation `state:"-"` // one that only extended a run, as most do; it saves an allocation
 }
@@ -38,7 +37,7 @@ type Process struct {
 	firstSelf    ServerRef // the first value of self
 	misaddressed bool      // it has got requests that were meant for another member
 
-	First, Last Place     // lines with a time. Of a single stream, only those that matter are timed
+	First, Last Place     // lines with a time
 	Silences    []Silence // in order; see [journal.keep]
 	rested      Silence   // the longest recent one, which may lie before the first lines of a new process
 
@@ -55,6 +54,9 @@ type Process struct {
 
 	Campaigning *spec.Group // the group in which its last known role is a candidate's; nil if it is another role
 }
+
+// EndsWithExit reports whether the last thing that a log shows is the end of a process.
+func EndsWithExit(p *Process) bool { return p.latest != nil && p.latest.EndsProcess() }
 
 // Silence is the time between two lines of a log.
 type Silence struct{ From, To Place }
@@ -181,7 +183,7 @@ func (j *journal) wrote(line Place) {
 	if gap.Length() >= limit.MinRest && (gap.Length() > p.rested.Length() || !p.justRested(line.Time)) {
 		p.rested = gap
 	}
-	if p.Name != "" && gap.Length() >= limit.MinSilence {
+	if gap.Length() >= limit.MinSilence {
 		j.keep(gap)
 	}
 	if line.Time >= p.Last.Time { // some lines have only whole seconds
@@ -287,11 +289,10 @@ func (p *Process) lineBefore(start *Observation) Place {
 // ranUntil returns the last line of the process before the one in which Raft starts now. Raft last started in the line
 // since. The result is not known if the log shows no break.
 func (p *Process) ranUntil(since spec.Ref, now int64) (last Place) {
-	merged := p.Name != "" // only then is every line timed
 	switch {
-	case merged && p.start != nil && p.start.Ref > since:
+	case p.start != nil && p.start.Ref > since:
 		return p.start.Proof
-	case merged && limit.Span(now-p.rested.To.Time) <= limit.Starting && p.rested.From.Ref > since:
+	case limit.Span(now-p.rested.To.Time) <= limit.Starting && p.rested.From.Ref > since:
 		last = p.rested.From
 	}
 	if p.shutdownLine != nil && p.shutdownLine.Ref > max(since, last.Ref) {

@@ -18,16 +18,8 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 		w.writer = w.lane(self)
 		p.writesAs(ServerRef{Group: g, ID: self})
 	}
-	if w.Merged || p.untimed != nil || !p.First.Known() { // otherwise reading the time costs more than all the rest
-		w.journal.wrote(w.here())
-	} else if w.Endless {
-		w.journal.latest = max(w.journal.latest, w.here().Time)
-	}
+	w.journal.wrote(w.here())
 }
-
-// LatestTime returns that of the latest line of a single live log, or 0. Skimming decides which of its quiet lines are read, so they
-// move the present, and no incident cites them.
-func LatestTime(w *Watch) int64 { return w.journal.latest }
 
 // process returns the log of the current line.
 func (w *Watch) process() *Process {
@@ -164,7 +156,7 @@ func (w *Watch) recordContact(l *Lane) {
 
 // recordAnswer records that a peer has answered a request, so the link to it works in both directions.
 func (w *Watch) recordAnswer(peer spec.ID) {
-	if !w.Printed || !w.Merged {
+	if !w.Printed {
 		return
 	}
 	p := w.journal.current

@@ -112,6 +112,9 @@ var Steps = []freeze.Step{
 	{Type: "adapters/rpc.decoder", Do: bookOfDecoder},
 	{Type: "internal/ownlog/plain.decoder", Do: bookOfEvents},
 	freeze.Drop("internal/ownlog/plain.decoder", "strict", "besideCalls"),
+
+	// Every line of a single log is timed, as those of several are.
+	freeze.Drop("story/internal/record.journal", "latest"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
