@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	_ "github.com/tracecheck/tracecheck"      // the pages beside the code, and the changelog
 	_ "github.com/tracecheck/tracecheck/docs" // the pages of the manual
 	"github.com/tracecheck/tracecheck/internal/manual"
 )

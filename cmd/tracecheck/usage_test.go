@@ -52,7 +52,7 @@ func TestHintsNameTopics(t *testing.T) {
 		require.NotRegexp(t, `\]\([\w./-]+\.md|<!--`, out, topic)
 		texts = append(texts, out)
 	}
-	hints := regexp.MustCompile(`tracecheck help ([a-z][a-z-]*(?:\.schema\.json|\.(?:yaml|go|py|rs|ts))?)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
+	hints := regexp.MustCompile(`tracecheck help ([\w/-]+\.md|[a-z][a-z-]*(?:\.schema\.json|\.(?:yaml|go|py|rs|ts))?)`).FindAllStringSubmatch(strings.Join(texts, "\n"), -1)
 	require.NotEmpty(t, hints)
 	for _, hint := range hints {
 		require.Contains(t, helpTopics(root), hint[1])
@@ -118,8 +118,15 @@ func TestReleasedTopics(t *testing.T) {
 	}
 }
 
-// TestHelpNamesPagesBesideTheCode: the program does not have them, so a link becomes a path.
-func TestHelpNamesPagesBesideTheCode(t *testing.T) {
-	out, _, _ := tracecheck(t, "help", "kraft")
-	require.Contains(t, out, "(spec/kraft/README.md in the source)")
+// TestHelpHasEveryLinkedPage: no page of the program links to one that it lacks.
+func TestHelpHasEveryLinkedPage(t *testing.T) {
+	topics := manual.Topics()
+	for k, topic := range topics {
+		require.NotContains(t, topics[:k], topic, "two pages have one name")
+		missing := regexp.MustCompile(`\S+\.md in the source\)`).FindAllString(manual.Page(topic), -1)
+		require.Empty(t, missing, "%s links to them, so embed them in manual.go or docs/docs.go", topic)
+	}
+	require.Contains(t, manual.Page("kraft"), "(tracecheck help spec/kraft/README.md)")
+	require.Contains(t, manual.Page(manual.Index), "(tracecheck help changelog)")
+	require.Contains(t, manual.Page("changelog"), "keytool -importcert")
 }

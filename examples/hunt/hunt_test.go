@@ -101,7 +101,7 @@ type report struct {
 	text string
 }
 
-// isDeadlockOfEtcd reports whether a hunt has found the fault of etcd-io/raft that README.md describes.
+// isDeadlockOfEtcd reports whether a hunt has found the fault of etcd-io/raft that ../hunt.md describes.
 func (r report) isDeadlockOfEtcd() bool {
 	return r.Verdict == "inconclusive" && strings.Contains(r.text, "is no voter in its own configuration, and does not campaign")
 }

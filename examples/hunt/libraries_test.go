@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// knownBug is a bug of an unchanged library, with a script that brings it out. internal/dev/lab/bugs/README.md describes each.
+// knownBug is a bug of an unchanged library, with a script that brings it out. internal/dev/bugs.md describes each.
 type knownBug struct {
 	script string
 	env    string // a setting of hunt.sh that it needs; may be empty

@@ -1,4 +1,4 @@
-// Package manual prints the pages of docs/ on a terminal. A page is a topic of tracecheck help, and has the name of its file.
+// Package manual prints the pages of docs/, and those to which they link, on a terminal. Each is a topic of tracecheck help.
 package manual
 
 import (
@@ -7,38 +7,53 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// Pages has the files. Package docs sets it, since only a package in that directory can embed them, and it should export nothing.
-var Pages fs.FS
-
 // Index is the topic of the page that lists the others.
 const Index = "manual"
 
-func files() (all []string) {
-	_ = fs.WalkDir(Pages, ".", func(file string, entry fs.DirEntry, _ error) error { // they are embedded
-		if !entry.IsDir() {
-			all = append(all, file)
-		}
-		return nil
-	})
+// folders has the embedded files, by the path of their folder in the repository.
+var folders = map[string]fs.FS{}
+
+// Add takes the files that a package has embedded. Only a package above a file can embed it, and those packages should export nothing.
+func Add(folder string, embedded fs.FS) { folders[folder] = embedded }
+
+// files returns the text of each file, by its path in the repository.
+var files = sync.OnceValue(func() map[string]string {
+	all := map[string]string{}
+	for folder, embedded := range folders {
+		_ = fs.WalkDir(embedded, ".", func(name string, _ fs.DirEntry, _ error) error {
+			if text, err := fs.ReadFile(embedded, name); err == nil { // it fails only for a directory
+				all[path.Join(folder, name)] = string(text)
+			}
+			return nil
+		})
+	}
 	return all
-}
+})
 
 func topicOf(file string) string {
-	if file == "README.md" {
+	name := strings.TrimSuffix(path.Base(file), ".md") // a file for another program keeps its extension
+	switch {
+	case file == "docs/README.md":
 		return Index
+	case strings.HasPrefix(file, "docs/"):
+		return name
+	case path.Dir(file) == ".":
+		return strings.ToLower(name)
 	}
-	return strings.TrimSuffix(path.Base(file), ".md") // a file for another program keeps its extension
+	return file // most are called README.md, and some folders are called like a page of docs/
 }
 
 // Topics returns the names of all pages.
 func Topics() (topics []string) {
-	for _, file := range files() {
+	for file := range files() {
 		topics = append(topics, topicOf(file))
 	}
+	slices.Sort(topics)
 	return topics
 }
 
@@ -48,7 +63,7 @@ var (
 )
 
 // commands print what the generated pages say.
-var commands = map[string]string{"cli.md": "help", "rules.md": "rules", "adapters/mappings.md": "adapters"}
+var commands = map[string]string{"docs/cli.md": "help", "docs/rules.md": "rules", "docs/adapters/mappings.md": "adapters"}
 
 // movedTopics are the released names of pages that are now part of another.
 var movedTopics = map[string]string{"steps": "trace-format"}
@@ -56,27 +71,30 @@ var movedTopics = map[string]string{"steps": "trace-format"}
 // Page returns the text of a topic, in which each link is the command that prints its target. It returns "" for an unknown topic.
 func Page(topic string) string {
 	topic = cmp.Or(movedTopics[topic], topic)
-	all := files()
-	at := slices.IndexFunc(all, func(file string) bool { return topicOf(file) == topic })
-	if at < 0 {
-		return ""
+	for file, text := range files() {
+		if topic == topicOf(file) || topic == file {
+			return forTerminal(file, text)
+		}
 	}
-	text, _ := fs.ReadFile(Pages, all[at]) // it is embedded
-	if path.Ext(all[at]) != ".md" {
-		return string(text)
+	return ""
+}
+
+func forTerminal(file, text string) string {
+	if path.Ext(file) != ".md" {
+		return text
 	}
-	return link().ReplaceAllStringFunc(forTest().ReplaceAllString(string(text), ""), func(whole string) string {
+	return link().ReplaceAllStringFunc(forTest().ReplaceAllString(text, ""), func(whole string) string {
 		parts := link().FindStringSubmatch(whole)
-		words, target := parts[1], path.Join(path.Dir(all[at]), parts[2])
+		words, target := parts[1], path.Join(path.Dir(file), parts[2])
 		switch {
 		case strings.Contains(parts[2], "://"):
 			return words + " (" + parts[2] + parts[3] + ")"
-		case slices.Contains(all, target):
+		case files()[target] != "":
 			return words + " (tracecheck help " + topicOf(target) + ")"
 		case commands[target] != "":
 			return words + " (tracecheck " + commands[target] + ")"
-		case path.Ext(target) == ".md":
-			return words + " (" + path.Join("docs", target) + " in the source)"
+		case path.Ext(target) == ".md": // a test fails for this
+			return words + " (" + target + " in the source)"
 		}
 		return words
 	})

@@ -58,25 +58,22 @@ func markdownFiles(t *testing.T) (paths []string) {
 	return paths
 }
 
-// TestWordLimits counts as wc -w does, so examples and the bars of tables count too.
+// TestWordLimits counts as wc -w does, so examples and the bars of tables count too. It counts all Markdown, so moving a page
+// gains nothing.
 func TestWordLimits(t *testing.T) {
 	words := func(path string) int {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		return len(strings.Fields(string(text)))
 	}
-	total := words(root + "/README.md")
-	assert.LessOrEqual(t, total, 900, "the README is too long")
+	assert.LessOrEqual(t, words(root+"/README.md"), 900, "the README is too long")
 
-	generated := []string{"cli.md", "rules.md", "situation-list.md", "adapters/mappings.md"}
+	total := 0
 	for _, page := range markdownFiles(t) {
-		name, inDocs := strings.CutPrefix(filepath.ToSlash(page), root+"/docs/")
-		if inDocs && !slices.Contains(generated, name) {
-			total += words(page)
-		}
+		total += words(page)
 	}
 	t.Log(total, "words")
-	assert.LessOrEqual(t, total, 45_000, "the manual is too long")
+	assert.LessOrEqual(t, total, 141_000, "the pages are too long")
 }
 
 // TestLinks: each link within the repository leads to a file, and to a heading if it names one.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// This file plays the fault that internal/dev/lab/bugs/README.md describes under "A refused broker of Kafka takes partitions offline".
+// This file plays the fault that internal/dev/bugs.md describes under "A refused broker of Kafka takes partitions offline".
 
 // duplicateID starts a second, freshly formatted broker with the node.id of broker 2. The controller refuses it, and should change nothing.
 func duplicateID(t *testing.T, r Release, c *checker) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// This file plays the fault that internal/dev/lab/bugs/README.md describes under "A follower of Kafka misses changes of the voters".
+// This file plays the fault that internal/dev/bugs.md describes under "A follower of Kafka misses changes of the voters".
 
 var ofMissedVoters = []expectation{
 	{"check --fail-on hazard end/*/server.log", violation, "server 1 has truncated its log, and then missed the change of voters"},

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestRaftClient replays the scripts with which Kafka's unchanged Raft client shows the faults of internal/dev/lab/bugs/README.md.
+// TestRaftClient replays the scripts with which Kafka's unchanged Raft client shows the faults of internal/dev/bugs.md.
 func TestRaftClient(t *testing.T) {
 	if !*withAccidents {
 		t.Skip("it is played with -accidents")

@@ -8,7 +8,7 @@ import (
 	"strconv"
 )
 
-// This file plays the fault of Kafka 4 that internal/dev/lab/bugs/README.md describes under "Two leaders in one epoch".
+// This file plays the fault of Kafka 4 that internal/dev/bugs.md describes under "Two leaders in one epoch".
 
 // onCue keeps a controller from campaigning or resigning by itself.
 var onCue = Options{Settings: map[string]string{

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// unitTests runs the Java tests that internal/dev/lab/bugs/README.md offers to Kafka's maintainers. Each passes its control, and then fails.
+// unitTests runs the Java tests that internal/dev/bugs.md offers to Kafka's maintainers. Each passes its control, and then fails.
 func unitTests(t *testing.T, r Release) {
 	for file, want := range map[string]string{
 		"MissedVotersTest.java":   `without a truncation: passed.*AssertionError: after a truncation: .* the replica counts \[1, 2, 3\]`,

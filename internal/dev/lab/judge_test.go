@@ -104,7 +104,7 @@ func (s *score) add(run *incidenttest.Run, grade incidenttest.Grade) {
 	}
 }
 
-// print prints the table of README.md.
+// print prints the table of ../lab.md.
 func (j *judge) print() {
 	if len(j.scores) == 0 {
 		return

@@ -31,7 +31,7 @@ const module = "github.com/tracecheck/tracecheck"
 //	                        ├────▶ order ─▶ spec
 //	                        └────▶ story ─▶ spec
 var may = map[string][]string{
-	".":           {"check", "report"}, // the public package
+	".":           {"check", "report", "manual"}, // the public package
 	"spec":        {},
 	"conventions": {}, // internal/conventions
 	"ruletopic":   {}, // internal/ruletopic
@@ -86,7 +86,7 @@ var may = map[string][]string{
 	"story/find":    {"health", "story/present", "story/record", "story/limit", "spec", "advice", "assume"},
 	"story":         {"health", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
-	"cmd": {"docs", "manual",
+	"cmd": {".", "docs", "manual",
 		"cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
