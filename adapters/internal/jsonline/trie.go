@@ -14,11 +14,13 @@ import (
 //	{"ev":" ─┬─ commit","i": ── □}
 //	         └─ term","term": ── □}
 //
-// The pass never goes back. Where a line could go two ways and takes the wrong one, it is a miss.
+// That pass never goes back. Only if it fails does [trie.search] try the other ways that the line could have gone.
 type trie struct {
 	root  node
 	size  int              // in bytes, roughly
 	found [mostHoles]value // what the last line had in its holes
+
+	isAmbiguous bool // the first pass has missed a line whose template it had
 }
 
 const (
@@ -58,8 +60,33 @@ type assignment struct{ hole, field uint32 }
 
 // match returns the template that a line fits, or nil. The values are in t.found.
 func (t *trie) match(line string) *template {
-	if fits, end := t.matchStart(line); end == len(line) {
+	if fits, end := t.matchStart(line); end == len(line) && fits != nil {
 		return fits
+	}
+	if !t.isAmbiguous {
+		return nil
+	}
+	return t.search(&t.root, line, 0, 0)
+}
+
+// search returns the template that line[i:] fits below n, or nil. It visits each node at most once.
+func (t *trie) search(n *node, line string, i int, holes uint8) *template {
+	if !strings.HasPrefix(line[i:], n.fixed) {
+		return nil
+	}
+	if i += len(n.fixed); i == len(line) {
+		return n.template
+	}
+	if next := n.child(line[i]); next != nil { // the first pass has preferred the holes
+		if fits := t.search(next, line, i, holes); fits != nil {
+			return fits
+		}
+	}
+	for next, end := n.holes.firstThatFits(line, i, &t.found[holes%mostHoles]); next != nil; {
+		if fits := t.search(next, line, end, holes+1); fits != nil {
+			return fits
+		}
+		next, end = next.sibling.firstThatFits(line, i, &t.found[holes%mostHoles])
 	}
 	return nil
 }
@@ -231,6 +258,7 @@ func (t *trie) insert(line string, holes []hole, number int) bool {
 		}
 	}
 	if n = t.follow(n, before, line[from:]); n.template != nil {
+		t.isAmbiguous = true
 		return false
 	}
 	n.template = learned
