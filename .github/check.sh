@@ -17,7 +17,7 @@ echo "$bin" >>"${GITHUB_PATH:-/dev/null}" # so that later steps can call it
 "$bin/tracecheck" version
 echo "::endgroup::"
 
-read -r -a arguments <<<"${TRACECHECK_ARGS:-}"
+read -r -d '' -a arguments <<<"${TRACECHECK_ARGS:-}" || true # it reads all lines, and fails at their end
 arguments+=(-o github)
 if [ -n "${TRACECHECK_JUNIT:-}" ]; then
   arguments+=(-o "junit=$TRACECHECK_JUNIT")
