@@ -106,12 +106,8 @@ func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
 	d.repeats.suspectLast(rec.Ref, nearest)
 }
 
-// mayBeResent reports whether the last line can be a copy. A file is what its program wrote, unless even the times in it repeat,
-// and the decoder of an ordinary log has dealt with those.
-func (d *Driver) mayBeResent() bool {
-	isTopic := d.trace.resends != nil
-	return isTopic || !decode.TraitsOf(d.trace.adapter).Ordinary && d.clock.read() != 0
-}
+// mayBeResent reports whether the lines come from a topic. A file or a pipe is what its program wrote.
+func (d *Driver) mayBeResent() bool { return d.trace.resends != nil }
 
 const noneSentTwice = "no lines were sent twice"
 
