@@ -43,7 +43,9 @@ func (c commits) lacking(findings []*report.Finding) (*report.Finding, *majority
 
 // count takes each step of the trace.
 func (m *majority) count(a *spec.Action, g *spec.Group) {
-	m.voters = g.ConfigOf(g.Voters).Quorums[0].Len()
+	if c := g.ConfigOf(g.Voters); c != nil && len(c.Quorums) > 0 {
+		m.voters = c.Quorums[0].Len()
+	}
 	m.isReached = m.isReached || a.Ref == m.at
 	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || a.Kind == spec.Timeout && a.Server != m.leader
 	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
@@ -88,6 +90,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
+	case m.voters == 0: // only the lines name them, and they may change
 	case m.votedForOther.Len() > 0 && 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
 	case isLate && !(hasGaps && silentSuffice):
