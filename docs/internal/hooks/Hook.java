@@ -13,6 +13,7 @@ import java.util.function.Function;
  *
  * <pre>
  * var hook = new Hook("trace.ndjson", "a", "b", "c");  // once for each test, with the voters
+ * var hook = Hook.forServer("traces", me, Map.of("voters", voters)); // or at each start, if a server is a process
  * hook.state(me, "role", "leader", "term", 2, "votedFor", "a", "commitIndex", 1, "log", entries);
  * var returned = hook.call(me, peer, request);         // before a call
  * returned.accept(reply);                              // after it, with null if it has failed
@@ -49,6 +50,20 @@ public final class Hook {
         }
     }
 
+    /** Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock. */
+    public static Hook forServer(String folder, Object server, Map<String, ?> keys) throws IOException {
+        new File(folder).mkdirs();
+        File own = new File(folder, server.toString().replaceAll("[^\\p{L}\\d.-]", "_") + ".ndjson");
+        if (own.length() > 0) {
+            Hook hook = new Hook(own.getPath());
+            hook.restart(server);
+            return hook;
+        }
+        Map<String, Object> header = new TreeMap<>(keys);
+        header.putIfAbsent("conventions", Map.of("inOrder", true));
+        return new Hook(own.getPath(), header);
+    }
+
     /** Records the state of a server, unless it is unchanged. */
     public synchronized void state(Object server, Object... keysAndValues) {
         JsonObject line = object(keysAndValues);
@@ -68,8 +83,11 @@ public final class Hook {
     }
 
     /** Takes a request before it is sent. Give the reply to the result, before the caller acts on it. */
-    public Consumer<Object> call(Object from, Object to, Object request) {
-        JsonObject line = message(from, to, request);
+    public Consumer<Object> call(Object from, Object to, Object request) { return call(from, to, request.getClass().getSimpleName(), request); }
+
+    /** The same for a request whose class does not say what it is, such as a "PreVote" in the class of a vote. */
+    public Consumer<Object> call(Object from, Object to, String name, Object request) {
+        JsonObject line = message(from, to, name, request);
         return reply -> {
             line.add("reply", GSON.toJsonTree(reply));
             write(line);
@@ -77,7 +95,9 @@ public final class Hook {
     }
 
     /** Records a request or a reply that is a message of its own, when it is sent. */
-    public void send(Object from, Object to, Object body) { write(message(from, to, body)); }
+    public void send(Object from, Object to, Object body) { send(from, to, body.getClass().getSimpleName(), body); }
+
+    public void send(Object from, Object to, String name, Object body) { write(message(from, to, name, body)); }
 
     public void applied(Object server, long index, Object command) {
         write(object("server", server, "applied", object("index", index, "entry", command)));
@@ -98,8 +118,8 @@ public final class Hook {
         return GSON.toJsonTree(entries.values());
     }
 
-    private static JsonObject message(Object from, Object to, Object body) {
-        return object("from", from, "to", to, "call", body.getClass().getSimpleName(), "request", body);
+    private static JsonObject message(Object from, Object to, String name, Object body) {
+        return object("from", from, "to", to, "call", name, "request", body);
     }
 
     private static JsonObject object(Object... keysAndValues) {

@@ -1,6 +1,7 @@
 // Package hooks has the hook that records a Raft for tracecheck. Paste this file into your own package, and change this clause.
 //
 //	hook := NewHook("trace.ndjson", "a", "b", "c") // once for each test, with the voters
+//	hook := NewServerHook("traces", me, voters)    // or at each start, if a server is a process
 //	hook.State(me, map[string]any{"role": "leader", "term": 2, "votedFor": "a", "commitIndex": 1, "log": entries})
 //	returned := hook.Call(me, peer, request)       // before a call
 //	returned(reply)                                // after it, with nil if it has failed
@@ -13,7 +14,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"reflect"
+	"regexp"
 	"sort"
 	"sync"
 	"time"
@@ -51,6 +54,25 @@ func NewHookWithHeader(path string, keys map[string]any) *Hook {
 	return h
 }
 
+// NewServerHook opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one
+// machine's clock. voters is a slice, and further keys of the header, such as "profile", may follow.
+func NewServerHook(folder string, server, voters any, keys ...map[string]any) *Hook {
+	new(Hook).must(os.MkdirAll(folder, 0o755))
+	path := filepath.Join(folder, regexp.MustCompile(`[^\pL\d.-]`).ReplaceAllString(fmt.Sprint(server), "_")+".ndjson")
+	if file, err := os.Stat(path); err == nil && file.Size() > 0 {
+		h := NewHook(path)
+		h.Restart(server)
+		return h
+	}
+	header := map[string]any{"voters": voters, "conventions": map[string]any{"inOrder": true}}
+	for _, more := range keys {
+		for key, value := range more {
+			header[key] = value
+		}
+	}
+	return NewHookWithHeader(path, header)
+}
+
 // State records the state of a server, unless it is unchanged. The fields of an entry must be exported.
 func (h *Hook) State(server any, state map[string]any) {
 	values := map[string]any{"server": server}
@@ -77,7 +99,12 @@ func (h *Hook) Restart(server any) {
 
 // Call takes a request before it is sent. Give the reply to the result, before the caller acts on it.
 func (h *Hook) Call(from, to, request any) (returned func(reply any)) {
-	line := h.message(from, to, request)
+	return h.NamedCall(from, to, fmt.Sprintf("%T", request), request)
+}
+
+// NamedCall is Call for a request whose type does not say what it is, such as a "PreVote" in the struct of a vote.
+func (h *Hook) NamedCall(from, to any, name string, request any) (returned func(reply any)) {
+	line := h.message(from, to, name, request)
 	return func(reply any) {
 		line["reply"] = reply
 		h.write(line)
@@ -85,7 +112,12 @@ func (h *Hook) Call(from, to, request any) (returned func(reply any)) {
 }
 
 // Send records a request or a reply that is a message of its own, when it is sent.
-func (h *Hook) Send(from, to, body any) { h.write(h.message(from, to, body)) }
+func (h *Hook) Send(from, to, body any) { h.NamedSend(from, to, fmt.Sprintf("%T", body), body) }
+
+// NamedSend is Send with a name, as in NamedCall.
+func (h *Hook) NamedSend(from, to any, name string, body any) {
+	h.write(h.message(from, to, name, body))
+}
 
 // Applied records that a server has applied a command.
 func (h *Hook) Applied(server, index, command any) {
@@ -121,8 +153,8 @@ func (h *Hook) listEntries(log any) []any {
 	return list
 }
 
-func (h *Hook) message(from, to, body any) map[string]any {
-	return map[string]any{"from": from, "to": to, "call": fmt.Sprintf("%T", body), "request": h.encode(body)}
+func (h *Hook) message(from, to any, name string, body any) map[string]any {
+	return map[string]any{"from": from, "to": to, "call": name, "request": h.encode(body)}
 }
 
 func (h *Hook) write(line any) {

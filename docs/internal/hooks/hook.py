@@ -1,6 +1,7 @@
 """Records a Raft for tracecheck. It needs only the standard library.
 
     hook = Hook("trace.ndjson", ["a", "b", "c"])  # once for each test, with the voters
+    hook = Hook.for_server("traces", me, voters)  # or at each start, if a server is a process
     hook.state(me, role="leader", term=2, votedFor="a", commitIndex=1, log=entries)
     returned = hook.call(me, peer, request)       # before a call
     returned(reply)                               # after it, with None if it has failed
@@ -13,6 +14,7 @@ import dataclasses
 import enum
 import json
 import os
+import re
 import threading
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -54,8 +56,8 @@ def role_name(role: object) -> str:
     raise TypeError(f'tracecheck: the role {role!r} has no name; pass "follower", "candidate" or "leader", or an Enum')
 
 
-def message(sender: object, to: object, body: object) -> dict[str, object]:
-    return {"from": sender, "to": to, "call": type(body).__name__, "request": plain(body)}
+def message(sender: object, to: object, body: object, name: str = "") -> dict[str, object]:
+    return {"from": sender, "to": to, "call": name or type(body).__name__, "request": plain(body)}
 
 
 class Hook:
@@ -67,6 +69,17 @@ class Hook:
         self.last: dict[object, object] = {}  # the last state of each server
         if voters:
             self.write({"tracecheck": 1, "voters": voters, "wholeRun": True, **header})
+
+    @classmethod
+    def for_server(cls, folder: "str | os.PathLike[str]", server: object, voters: Iterable[object], **header: object) -> "Hook":
+        """Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock."""
+        os.makedirs(folder, exist_ok=True)
+        hook = cls(os.path.join(folder, re.sub(r"[^\w.-]", "_", str(server)) + ".ndjson"))
+        if os.fstat(hook.file).st_size > 0:
+            hook.restart(server)
+        else:
+            hook.write({"tracecheck": 1, "voters": list(voters), "wholeRun": True, "conventions": {"inOrder": True}, **header})
+        return hook
 
     def state(self, server: object, **state: Any) -> None:
         """Records the state of a server, unless it is unchanged."""
@@ -84,14 +97,17 @@ class Hook:
         self.last.pop(server, None)
         self.write({"restart": server})
 
-    def call(self, sender: object, to: object, request: object) -> Callable[[object], None]:
-        """Takes a request before it is sent. Give the reply to the result, before the caller acts on it."""
-        line = message(sender, to, request)
+    def call(self, sender: object, to: object, request: object, name: str = "") -> Callable[[object], None]:
+        """Takes a request before it is sent. Give the reply to the result, before the caller acts on it.
+
+        Pass a name, such as "PreVote", if the type of the request does not say what it is.
+        """
+        line = message(sender, to, request, name)
         return lambda reply: self.write(line | {"reply": reply})
 
-    def send(self, sender: object, to: object, body: object) -> None:
+    def send(self, sender: object, to: object, body: object, name: str = "") -> None:
         """Records a request or a reply that is a message of its own, when it is sent."""
-        self.write(message(sender, to, body))
+        self.write(message(sender, to, body, name))
 
     def applied(self, server: object, index: int, command: object) -> None:
         self.write({"server": server, "applied": {"index": index, "entry": command}})

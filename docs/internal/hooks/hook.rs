@@ -1,6 +1,7 @@
 // Records a Raft for tracecheck. It needs the crates serde and serde_json.
 //
 //     let hook = Hook::new("trace.ndjson", &[1, 2, 3]);  // once for each test, with the voters
+//     let hook = Hook::for_server("traces", me, json!({"voters": [1, 2, 3]})); // or at each start, if a server is a process
 //     hook.state(me, json!({"role": "leader", "term": 2, "votedFor": 1, "commitIndex": 1, "log": entries}));
 //     let call = message(me, peer, &request);            // before a call
 //     hook.returned(call, &reply);                       // after it, with None::<()> if it has failed
@@ -20,7 +21,12 @@ pub struct Hook {
 /// Takes a request before it is sent, or a reply that is a message of its own.
 #[allow(dead_code)]
 pub fn message(from: impl Serialize, to: impl Serialize, body: &impl Serialize) -> Value {
-    json!({"from": from, "to": to, "call": type_name_of_val(body), "request": body})
+    named_message(from, to, type_name_of_val(body), body)
+}
+
+/// The same for a message whose type does not say what it is, such as a "PreVote" in the struct of a vote.
+pub fn named_message(from: impl Serialize, to: impl Serialize, name: &str, body: &impl Serialize) -> Value {
+    json!({"from": from, "to": to, "call": name, "request": body})
 }
 
 /// Returns the name of a role. Serde writes a variant with fields as {"Leader": {…}}.
@@ -59,6 +65,20 @@ impl Hook {
         }
         let file = File::options().create(true).append(true).open(path).expect("the trace cannot be opened");
         Hook { file: Mutex::new(file), last: Mutex::default() }
+    }
+
+    /// Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock.
+    pub fn for_server(folder: impl AsRef<Path>, server: impl Serialize, mut header: Value) -> Hook {
+        std::fs::create_dir_all(&folder).expect("the folder cannot be made");
+        let name = json!(server).to_string().trim_matches('"').replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_");
+        let path = folder.as_ref().join(name + ".ndjson");
+        if path.metadata().is_ok_and(|file| file.len() > 0) {
+            let hook = Hook::with_header(path, json!({"voters": []}));
+            hook.restart(server);
+            return hook;
+        }
+        header["conventions"]["inOrder"] = json!(true);
+        Hook::with_header(path, header)
     }
 
     /// Records the state of a server, unless it is unchanged.

@@ -1,6 +1,7 @@
 // Records a Raft for tracecheck. It needs Node.js.
 //
 //     const hook = new Hook("trace.ndjson", ["a", "b", "c"]);           // once for each test, with the voters
+//     const hook = Hook.forServer("traces", me, voters);                // or at each start, if a server is a process
 //     hook.state(me, { role: "leader", term: 2, votedFor: "a", commitIndex: 1, log: entries });
 //     const returned = hook.call(me, peer, "RequestVote", request);     // before a call
 //     returned(reply);                                                  // after it, with null if it has failed
@@ -8,7 +9,8 @@
 // Write the state after every step, before the next await and before the step's messages can arrive. Never write it on a timer.
 // Record nothing of an instance that the test has killed. See tracecheck help recorders.
 import { Buffer } from "node:buffer";
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 
 type Server = string | number;
@@ -43,6 +45,16 @@ export class Hook {
     this.path = path;
     const list = Array.from(voters);
     if (list.length > 0) writeFileSync(path, json({ tracecheck: 1, voters: list, wholeRun: true, ...header }) + "\n");
+  }
+
+  /** Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock. */
+  static forServer(folder: string, server: Server, voters: Iterable<Server>, header: object = {}): Hook {
+    mkdirSync(folder, { recursive: true });
+    const path = join(folder, String(server).replace(/[^\p{L}\d.-]/gu, "_") + ".ndjson");
+    if (!statSync(path, { throwIfNoEntry: false })?.size) return new Hook(path, voters, { conventions: { inOrder: true }, ...header });
+    const hook = new Hook(path);
+    hook.restart(server);
+    return hook;
   }
 
   /** Records the state of a server, unless it is unchanged. */

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,44 +18,63 @@ import (
 
 var libraries = flag.Bool("libraries", false, "also test the hooks whose projects download libraries")
 
-// TestHooksInProjects pastes each hook into a project in testdata, and runs that language's test command. Each project requires
-// that a role without a name fails, and writes two traces:
+// project is a folder in testdata that uses a hook.
+type project struct {
+	name, hook, command string
+	downloads           bool
+}
+
+var projects = []project{
+	{"go", "hook.go", "go mod init example.com/raft && go mod edit -go=1.20 && go test -count=1", false},
+	{"python", "hook.py", "python3 -m unittest", false},
+	{"rust", "src/hook.rs", "cargo test --quiet", true},
+	{"java", "src/test/java/Hook.java", "mvn --quiet --batch-mode test", true},
+	{"typescript", "hook.ts", "npm install --silent && npm test", true},
+}
+
+// run pastes the hook into a copy of the project, runs that language's test command, and returns the folder.
+func (p project) run(t testing.TB, entries int) (dir string) {
+	if p.downloads && !*libraries {
+		t.Skip("it needs -libraries")
+	}
+	if _, err := exec.LookPath(strings.Fields(p.command)[0]); err != nil {
+		t.Skip(err)
+	}
+	dir = t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", p.name))))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, p.hook), []byte(read(t, filepath.Base(p.hook))), 0o644))
+	test := exec.Command("sh", "-c", p.command)
+	test.Dir, test.Env = dir, append(os.Environ(), "ENTRIES="+strconv.Itoa(entries))
+	out, err := test.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return dir
+}
+
+// TestHooksInProjects runs each project. It requires that a role without a name fails, and writes four traces:
 //
 //   - In faults.ndjson, server b votes twice in term 1, which its calls show, and forgets that term, which its states show.
 //   - values.ndjson is made from the language's enums and collections, and must equal the one in testdata.
+//   - So must the file in the folder process, whose server has started twice with the same arguments.
+//   - long.ndjson is a legal synthetic run of states, calls and applied entries.
 func TestHooksInProjects(t *testing.T) {
-	for _, project := range []struct {
-		name, hook, command string
-		downloads           bool
-	}{
-		{"go", "hook.go", "go mod init example.com/raft && go mod edit -go=1.20 && go test -count=1", false},
-		{"python", "hook.py", "python3 -m unittest", false},
-		{"rust", "src/hook.rs", "cargo test --quiet", true},
-		{"java", "src/test/java/Hook.java", "mvn --quiet --batch-mode test", true},
-		{"typescript", "hook.ts", "npm install --silent && npm test", true},
-	} {
+	for _, project := range projects {
 		t.Run(project.name, func(t *testing.T) {
-			if project.downloads && !*libraries {
-				t.Skip("it needs -libraries")
-			}
-			if _, err := exec.LookPath(strings.Fields(project.command)[0]); err != nil {
-				t.Skip(err)
-			}
-			dir := t.TempDir()
-			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", project.name))))
-			require.NoError(t, os.WriteFile(filepath.Join(dir, project.hook), []byte(read(t, filepath.Base(project.hook))), 0o644))
-			test := exec.Command("sh", "-c", project.command)
-			test.Dir = dir
-			out, err := test.CombinedOutput()
-			require.NoError(t, err, "%s", out)
-
-			report, err := tracecheck.CheckFiles([]string{filepath.Join(dir, "faults.ndjson")}, tracecheck.Options{})
-			require.NoError(t, err)
-			assert.ErrorContains(t, report.Err(), "violation P02")
-			assert.ErrorContains(t, report.Err(), "violation V01")
+			dir := project.run(t, 3)
+			faults := check(t, filepath.Join(dir, "faults.ndjson"))
+			assert.ErrorContains(t, faults, "violation P02")
+			assert.ErrorContains(t, faults, "violation V01")
 			assert.JSONEq(t, asList(read(t, "testdata/values.ndjson")), asList(read(t, filepath.Join(dir, "values.ndjson"))))
+			assert.JSONEq(t, asList(read(t, "testdata/process.ndjson")), asList(read(t, filepath.Join(dir, "process", "a_1.ndjson"))))
+			assert.NoError(t, check(t, filepath.Join(dir, "long.ndjson")))
 		})
 	}
+}
+
+// check returns what is wrong with a trace.
+func check(t testing.TB, path string) error {
+	report, err := tracecheck.CheckFiles([]string{path}, tracecheck.Options{})
+	require.NoError(t, err)
+	return report.Err()
 }
 
 // TestAFileForEachProcess: the times put the lines in order, although each command has an older time stamp of its own.
@@ -82,7 +102,7 @@ func TestAFileForEachProcess(t *testing.T) {
 	assert.NoError(t, report.Err())
 }
 
-func read(t *testing.T, path string) string {
+func read(t testing.TB, path string) string {
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	return string(text)

@@ -2,6 +2,8 @@ package hooks
 
 import (
 	"fmt"
+	"os"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -55,4 +57,31 @@ func TestValues(t *testing.T) {
 		}
 	}()
 	hook.State("a", object{"role": 2})
+}
+
+func TestProcess(t *testing.T) {
+	NewServerHook("process", "a:1", []string{"a:1", "b"}).NamedCall("a:1", "b", "PreVote", object{"term": 1})(nil)
+	NewServerHook("process", "a:1", []string{"a:1", "b"}).NamedSend("a:1", "b", "PreVote", object{"term": 1})
+}
+
+func TestLongRun(t *testing.T) {
+	voters := []string{"a", "b", "c"}
+	hook := NewHook("long.ndjson", voters)
+	state := func(server, role string, commit int, log ...object) {
+		hook.State(server, object{"role": role, "term": 1, "votedFor": "a", "commitIndex": commit, "log": log})
+	}
+	state("a", "candidate", 0)
+	state("b", "follower", 0)
+	entries, _ := strconv.Atoi(os.Getenv("ENTRIES"))
+	for i, prevTerm := 1, 0; i <= entries; i, prevTerm = i+1, 1 {
+		e := object{"index": i, "term": 1, "command": fmt.Sprint("x", i)}
+		state("a", "leader", i-1, e)
+		for _, peer := range voters[1:] {
+			state(peer, "follower", i-1, e)
+			request := object{"term": 1, "prevLogIndex": i - 1, "prevLogTerm": prevTerm, "entries": []object{e}, "leaderCommit": i - 1}
+			hook.NamedCall("a", peer, "AppendEntries", request)(object{"term": 1, "success": true})
+		}
+		state("a", "leader", i, e)
+		hook.Applied("a", i, e["command"])
+	}
 }

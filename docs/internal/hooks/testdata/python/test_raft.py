@@ -1,3 +1,4 @@
+import os
 import unittest
 from collections import deque
 from dataclasses import dataclass
@@ -50,3 +51,25 @@ class RaftTest(unittest.TestCase):
         Hook("values.ndjson").applied("a", 1, "x")
         with self.assertRaisesRegex(TypeError, "the role 2 has no name"):
             hook.state("a", role=2)
+
+    def test_process(self) -> None:
+        Hook.for_server("process", "a:1", ["a:1", "b"]).call("a:1", "b", {"term": 1}, "PreVote")(None)
+        Hook.for_server("process", "a:1", ["a:1", "b"]).send("a:1", "b", {"term": 1}, "PreVote")
+
+    def test_long_run(self) -> None:
+        hook = Hook("long.ndjson", ["a", "b", "c"])
+
+        def state(server: str, role: str, commit: int, *log: object) -> None:
+            hook.state(server, role=role, term=1, votedFor="a", commitIndex=commit, log=log)
+
+        state("a", "candidate", 0)
+        state("b", "follower", 0)
+        for i in range(1, int(os.environ["ENTRIES"]) + 1):
+            entry = {"index": i, "term": 1, "command": f"x{i}"}
+            state("a", "leader", i - 1, entry)
+            for peer in "bc":
+                state(peer, "follower", i - 1, entry)
+                request = {"term": 1, "prevLogIndex": i - 1, "prevLogTerm": min(i - 1, 1), "entries": [entry], "leaderCommit": i - 1}
+                hook.call("a", peer, request, "AppendEntries")({"term": 1, "success": True})
+            state("a", "leader", i, entry)
+            hook.applied("a", i, entry["command"])

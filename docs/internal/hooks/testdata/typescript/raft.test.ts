@@ -25,3 +25,27 @@ test("values", () => {
   new Hook("values.ndjson").applied("a", 1, "x");
   throws(() => hook.state("a", { role: Role.Leader }), /the role 2 has no name/);
 });
+
+test("process", () => {
+  Hook.forServer("process", "a:1", ["a:1", "b"]).call("a:1", "b", "PreVote", { term: 1 })(null);
+  Hook.forServer("process", "a:1", ["a:1", "b"]).send("a:1", "b", "PreVote", { term: 1 });
+});
+
+test("long run", () => {
+  const hook = new Hook("long.ndjson", ["a", "b", "c"]);
+  const state = (server: string, role: string, commitIndex: number, ...log: object[]) =>
+    hook.state(server, { role, term: 1, votedFor: "a", commitIndex, log });
+  state("a", "candidate", 0);
+  state("b", "follower", 0);
+  for (let i = 1; i <= Number(process.env["ENTRIES"]); i++) {
+    const entry = { index: i, term: 1, command: `x${i}` };
+    state("a", "leader", i - 1, entry);
+    for (const peer of ["b", "c"]) {
+      state(peer, "follower", i - 1, entry);
+      const request = { term: 1, prevLogIndex: i - 1, prevLogTerm: Math.min(i - 1, 1), entries: [entry], leaderCommit: i - 1 };
+      hook.call("a", peer, "AppendEntries", request)({ term: 1, success: true });
+    }
+    state("a", "leader", i, entry);
+    hook.applied("a", i, entry.command);
+  }
+});

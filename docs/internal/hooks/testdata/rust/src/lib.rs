@@ -56,4 +56,33 @@ mod tests {
         Hook::new("values.ndjson", HashSet::<u64>::new()).applied("a", 1, "x");
         hook.state("a", json!({"role": 2}));
     }
+
+    #[test]
+    fn process() {
+        let start = || Hook::for_server("process", "a:1", json!({"voters": ["a:1", "b"]}));
+        let ask = crate::hook::named_message("a:1", "b", "PreVote", &json!({"term": 1}));
+        start().returned(ask.clone(), None::<()>);
+        start().send(ask);
+    }
+
+    #[test]
+    fn long_run() {
+        let hook = Hook::new("long.ndjson", ["a", "b", "c"]);
+        let state = |server: &str, role: &str, commit: u64, log: &serde_json::Value| {
+            hook.state(server, json!({"role": role, "term": 1, "votedFor": "a", "commitIndex": commit, "log": log}))
+        };
+        state("a", "candidate", 0, &json!([]));
+        state("b", "follower", 0, &json!([]));
+        for i in 1..=std::env::var("ENTRIES").unwrap().parse::<u64>().unwrap() {
+            let log = json!([{"index": i, "term": 1, "command": format!("x{i}")}]);
+            state("a", "leader", i - 1, &log);
+            for peer in ["b", "c"] {
+                state(peer, "follower", i - 1, &log);
+                let request = json!({"term": 1, "prevLogIndex": i - 1, "prevLogTerm": (i - 1).min(1), "entries": log, "leaderCommit": i - 1});
+                hook.returned(crate::hook::named_message("a", peer, "AppendEntries", &request), json!({"term": 1, "success": true}));
+            }
+            state("a", "leader", i, &log);
+            hook.applied("a", i, &log[0]["command"]);
+        }
+    }
 }

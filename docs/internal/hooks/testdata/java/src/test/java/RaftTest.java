@@ -38,4 +38,33 @@ public class RaftTest {
         var refusal = assertThrows(IllegalArgumentException.class, () -> hook.state("a", "role", 2));
         assertTrue(refusal.getMessage().contains("the role 2 has no name"));
     }
+
+    @Test
+    public void process() throws Exception {
+        var header = Map.of("voters", List.of("a:1", "b"));
+        Hook.forServer("process", "a:1", header).call("a:1", "b", "PreVote", Map.of("term", 1)).accept(null);
+        Hook.forServer("process", "a:1", header).send("a:1", "b", "PreVote", Map.of("term", 1));
+    }
+
+    private static void state(Hook hook, String server, String role, int commit, Object... log) {
+        hook.state(server, "role", role, "term", 1, "votedFor", "a", "commitIndex", commit, "log", log);
+    }
+
+    @Test
+    public void longRun() throws Exception {
+        var hook = new Hook("long.ndjson", "a", "b", "c");
+        state(hook, "a", "candidate", 0);
+        state(hook, "b", "follower", 0);
+        for (int i = 1; i <= Integer.parseInt(System.getenv("ENTRIES")); i++) {
+            var entry = Map.of("index", i, "term", 1, "command", "x" + i);
+            state(hook, "a", "leader", i - 1, entry);
+            for (String peer : List.of("b", "c")) {
+                state(hook, peer, "follower", i - 1, entry);
+                var request = Map.of("term", 1, "prevLogIndex", i - 1, "prevLogTerm", Math.min(i - 1, 1), "entries", List.of(entry), "leaderCommit", i - 1);
+                hook.call("a", peer, "AppendEntries", request).accept(Map.of("term", 1, "success", true));
+            }
+            state(hook, "a", "leader", i, entry);
+            hook.applied("a", i, "x" + i);
+        }
+    }
 }
