@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
 // This file has what every guard uses to report: [Machine.breaks] counts a rule and begins a breach, and [Machine.finish]
@@ -65,14 +67,14 @@ func (m *Machine) Behind(b *Breach, f Field) {
 			m.because(b, s.logs.by, "log "+m.logText(&s.logs.of[0]))
 		}
 	case FieldCommit:
-		m.because(b, s.commit.Lo.By, sprintf("commit %d", s.commit.Lo.N))
+		m.because(b, s.commit.Lo.By, sprintf("commit %d", m.written(s.commit.Lo.N)))
 		if s.commit.Lo.By.Ref == m.ref {
 			m.becauseAnswered(b, s)
 		}
 	case FieldApplied:
-		m.because(b, s.applied.Lo.By, sprintf("applied %d", s.applied.Lo.N))
+		m.because(b, s.applied.Lo.By, sprintf("applied %d", m.written(s.applied.Lo.N)))
 	case FieldSnapshotIndex:
-		m.because(b, s.snapshot.covers.Hi.By, sprintf("snapshot up to %d", s.snapshot.covers.Hi.N))
+		m.because(b, s.snapshot.covers.Hi.By, sprintf("snapshot up to %d", m.written(s.snapshot.covers.Hi.N)))
 	}
 }
 
@@ -110,10 +112,10 @@ func (m *Machine) Before(id ID) string {
 	}
 	add(HasTerm, "term", sprintf("%d", c.CurrentTerm))
 	add(HasVote, "votedFor", m.Name(c.VotedFor))
-	add(HasLastIndex, "log", c.Last())
-	add(HasCommit, "commit", sprintf("%d", c.CommitIndex))
+	add(HasLastIndex, "log", m.lastText(&c))
+	add(HasCommit, "commit", sprintf("%d", m.written(c.CommitIndex)))
 	if c.Has&HasApplied != 0 {
-		add(HasApplied, "applied", sprintf("%d", c.AppliedIndex))
+		add(HasApplied, "applied", sprintf("%d", m.written(c.AppliedIndex)))
 	}
 	return text
 }
@@ -128,7 +130,7 @@ func (m *Machine) logText(l *Log) string {
 	case l.End == Any:
 		return m.TipText(l.Base) + " or later"
 	}
-	return sprintf("%d", l.End)
+	return sprintf("%d", m.written(l.End))
 }
 
 // logsText writes where the log of a server may end: "9@3 or 12@4".
@@ -160,17 +162,17 @@ func (m *Book) Name(id ID) string { return m.Group.NameOf(id) }
 // TipText writes a log position as index@term.
 func (m *Book) TipText(t Tip) string {
 	if term, known := m.Lineage.Term(t); known {
-		return position(t.Index, term)
+		return m.position(t.Index, term)
 	}
-	return sprintf("%d@?", t.Index)
+	return sprintf("%d@?", m.written(t.Index))
 }
 
 // position formats index@term, or only the index if the term is 0 (unknown).
-func position(index, term uint64) string {
+func (m *Book) position(index, term uint64) string {
 	if index == 0 || term == 0 {
-		return sprintf("%d", index)
+		return sprintf("%d", m.written(index))
 	}
-	return sprintf("%d@%d", index, term)
+	return sprintf("%d@%d", m.written(index), term)
 }
 
 // configText writes a configuration: "{1 2 3}", "{1 2 3}+{1 4}".
@@ -195,4 +197,15 @@ func (m *Book) setText(set Set) string {
 		names = append(names, m.Name(id))
 	}
 	return "{" + strings.Join(names, " ") + "}"
+}
+
+// written returns an index as the lines count. Every index in the text of a breach goes through it.
+func (m *Book) written(index uint64) any { return conventions.Written(m.Group.Conventions, index) }
+
+// lastText is [State.Last] with such an index.
+func (m *Book) lastText(c *State) string {
+	if c.LastIndex > 0 && c.Has&HasLastTerm == 0 {
+		return sprintf("%d@?", m.written(c.LastIndex))
+	}
+	return m.position(c.LastIndex, c.LastTerm)
 }

@@ -94,7 +94,7 @@ func (m *Machine) appliesLogged(s *server, t Tip, hash uint64) {
 		m.Because(b, logged.ref, logged.by, "shows the contents of "+m.TipText(t))
 		b.Allowed = "applying the entry as it was logged"
 		b.Help = "if Apply hashes only a part of the entry, hash the same part on every line"
-		m.finish(b, sprintf("applies %d", t.Index), FieldEntryIndex, FieldEntryHash)
+		m.finish(b, sprintf("applies %d", m.written(t.Index)), FieldEntryIndex, FieldEntryHash)
 	}
 }
 
@@ -118,9 +118,9 @@ func (m *Machine) inOrder(s *server, n uint64) {
 		truth = Unknown
 	}
 	if b := m.breaks(ApplyInOrder, s, truth); b != nil {
-		b.Message = sprintf("server %s applied entry %d; it had applied everything up to %d, and entries are applied once and in order", m.Name(s.id), n, s.applied.Lo.N)
-		b.Allowed = sprintf("applying entry %d", s.applied.Lo.N+1)
-		m.finish(b, sprintf("applies %d", n), FieldEntryIndex, FieldApplied)
+		b.Message = sprintf("server %s applied entry %d; it had applied everything up to %d, and entries are applied once and in order", m.Name(s.id), m.written(n), m.written(s.applied.Lo.N))
+		b.Allowed = sprintf("applying entry %d", m.written(s.applied.Lo.N+1))
+		m.finish(b, sprintf("applies %d", m.written(n)), FieldEntryIndex, FieldApplied)
 	}
 }
 
@@ -163,9 +163,9 @@ func (m *Machine) outlivedCommit(s *server, n uint64) bool {
 // keepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
 func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, what string) {
 	if b := m.breaks(rule, s, s.applied.keeps(n)); b != nil {
-		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), what, n, s.applied.Lo.N)
-		b.Allowed = sprintf("%d or more, until a restart", s.applied.Lo.N)
-		m.finish(b, sprintf("%s %d", what, n), FieldApplied, FieldSnapshotIndex)
+		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), what, m.written(n), m.written(s.applied.Lo.N))
+		b.Allowed = sprintf("%d or more, until a restart", m.written(s.applied.Lo.N))
+		m.finish(b, sprintf("%s %d", what, m.written(n)), FieldApplied, FieldSnapshotIndex)
 	}
 }
 
@@ -197,9 +197,9 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 // repliesBeforeCommit checks a reply which promises only that s has an entry, as with Kafka's acks=1.
 func (m *Machine) repliesBeforeCommit(s *server, index uint64) {
 	if b := m.breaks(AckImpliesCommitted, s, m.mayReach(s, index).And(Unknown)); b != nil {
-		b.Message = sprintf("server %s told a client that it has entry %d; its log ends at %s", m.Name(s.id), index, m.logsText(&s.logs))
+		b.Message = sprintf("server %s told a client that it has entry %d; its log ends at %s", m.Name(s.id), m.written(index), m.logsText(&s.logs))
 		b.Allowed = "appending the entry first"
-		m.finish(b, sprintf("acknowledges %d to a client", index), FieldEntryIndex, FieldLastIndex)
+		m.finish(b, sprintf("acknowledges %d to a client", m.written(index)), FieldEntryIndex, FieldLastIndex)
 	}
 }
 
@@ -215,7 +215,7 @@ func (m *Machine) afterOwnCommit(s *server, rule *Rule, what string) {
 		}
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
-		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, what, s.commit.Lo.N)
+		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, what, m.written(s.commit.Lo.N))
 		b.Allowed = "waiting until the first entry of its own term is committed"
 		m.finish(b, what, FieldAction, FieldRole, FieldTerm, FieldCommit)
 	}

@@ -102,14 +102,14 @@ func (m *Machine) readsFresh(s *server, a *Action, began beganRead) {
 	if b == nil {
 		return
 	}
-	from := sprintf("from index %d", a.Index)
+	from := sprintf("from index %d", m.written(a.Index))
 	if a.Index == 0 {
-		from = sprintf("without having committed %d", missed.N)
+		from = sprintf("without having committed %d", m.written(missed.N))
 	}
 	b.Message = sprintf("server %s answered a read %s; before that read began, %s "+how, m.Name(s.id), from, m.Name(missed.By.server()), missed.N)
-	m.because(b, missed.By, sprintf("index %d", missed.N))
+	m.because(b, missed.By, sprintf("index %d", m.written(missed.N)))
 	m.Because(b, began.by.Ref, s.id, "receives the read")
-	b.Allowed = sprintf("an answer from index %d or later, or none", missed.N)
+	b.Allowed = sprintf("an answer from index %d or later, or none", m.written(missed.N))
 	b.Help = "a leader must hear from a majority after the read has begun, or hold a lease (thesis §6.4)"
 	if m.Group.Apart && missed.By.server() != s.id { // only clocks order the lines of different logs
 		b.Doubt("the clocks of the two servers differ, and the read began earlier")
@@ -133,13 +133,13 @@ func (m *Machine) readsCommitted(s *server, index uint64) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("server %s answered a read from index %d; its commit index is %d", m.Name(s.id), index, s.commit.Lo.N)
+	b.Message = sprintf("server %s answered a read from index %d; its commit index is %d", m.Name(s.id), m.written(index), m.written(s.commit.Lo.N))
 	b.Allowed = "an answer from an index that it has committed, or none"
 	if s.role != Leader && index <= m.MaxCommit {
 		b.Doubt("it only passed on the answer of its leader")
 		b.Help = "record such a read at the leader"
 	}
-	m.finish(b, sprintf("answers a read from index %d", index), FieldEntryIndex, FieldCommit)
+	m.finish(b, sprintf("answers a read from index %d", m.written(index)), FieldEntryIndex, FieldCommit)
 }
 
 // mayReach reports whether the log of s may reach an index, if it has handled its pending requests.

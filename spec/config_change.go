@@ -124,9 +124,9 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 // oneAtATime checks that an earlier change is committed.
 func (m *Machine) oneAtATime(s *server, e *configEntry) {
 	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
-		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), s.commit.Lo.N)
+		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), m.written(s.commit.Lo.N))
 		m.Because(b, e.ref, s.id, "appends configuration "+m.configText(m.Group.ConfigOf(e.config)))
-		b.Allowed = sprintf("waiting until %d is committed", e.tip.Index)
+		b.Allowed = sprintf("waiting until %d is committed", m.written(e.tip.Index))
 		m.finish(b, "proposes a configuration", FieldAction, FieldCommit, FieldConfig)
 	}
 }

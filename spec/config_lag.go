@@ -39,7 +39,7 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 	if b := m.breaks(configMovesForward, s, Fails.unless(!hadIt || s.configIndex == 0 || !m.believes(ShowsRestart))); b != nil {
 		was, now := m.configText(m.Group.ConfigOf(s.configWas)), m.configText(m.Group.ConfigOf(c))
 		b.Message = sprintf("server %s went back from configuration %s to %s; it has applied entry %d, and no later one in its log has those voters",
-			m.Name(s.id), was, now, s.configIndex)
+			m.Name(s.id), was, now, m.written(s.configIndex))
 		m.Because(b, m.configuredAt, s.id, "shows configuration "+was)
 		b.Allowed = sprintf("staying in %s until a later entry changes it", was)
 		m.finish(b, "shows configuration "+now, FieldConfig, FieldLastIndex)

@@ -41,9 +41,9 @@ func (m *Machine) configApplied(s *server, c ConfigID) {
 	was := m.configText(m.Group.ConfigOf(s.configWas))
 	now := m.configText(m.Group.ConfigOf(c))
 	b.Message = sprintf("server %s went from configuration %s to %s; the entry for that is at %d or later, and its commit index is %d",
-		m.Name(s.id), was, now, entry.N, s.commit.Lo.N)
-	m.because(b, entry.By, sprintf("the entry is at %d or later", entry.N))
-	b.Allowed = sprintf("staying in %s until %d is committed", was, entry.N)
+		m.Name(s.id), was, now, m.written(entry.N), m.written(s.commit.Lo.N))
+	m.because(b, entry.By, sprintf("the entry is at %d or later", m.written(entry.N)))
+	b.Allowed = sprintf("staying in %s until %d is committed", was, m.written(entry.N))
 	b.Help = appliesOnlyCommitted
 	m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
 }

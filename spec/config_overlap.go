@@ -95,7 +95,7 @@ func (m *Machine) comesBackEmpty(s *server, c *State) {
 	b.Message = sprintf("server %s restarted with an empty disk; its removal at %s is not committed, so quorums still count on its votes and entries",
 		m.Name(s.id), m.TipText(removal.tip))
 	m.Because(b, removal.ref, removal.by, "appends configuration "+m.configText(m.Group.ConfigOf(removal.config)))
-	b.Allowed = sprintf("keeping its disk until %d is committed", removal.tip.Index)
+	b.Allowed = sprintf("keeping its disk until %d is committed", m.written(removal.tip.Index))
 	m.finish(b, "restarts with an empty log", FieldAction, FieldLastIndex)
 }
 

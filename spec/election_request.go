@@ -69,7 +69,7 @@ func (m *Machine) asksForPreVote(s *server, msg *Message) {
 	if b := m.breaks(CandidateOffersOwnLog, s, truth); b != nil {
 		own := m.logsText(&s.logs)
 		b.Message = sprintf("server %s asked %s for a pre-vote with a log that ends at %s; its own ends at %s",
-			m.Name(s.id), m.Name(msg.To), position(msg.LogIndex, msg.LogTerm), own)
+			m.Name(s.id), m.Name(msg.To), m.position(msg.LogIndex, msg.LogTerm), own)
 		b.Allowed = "a request with " + own
 		m.finish(b, "asks for a pre-vote", FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm)
 	}

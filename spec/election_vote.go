@@ -201,7 +201,7 @@ func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string)
 	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
 		own := m.logsText(&s.logs)
 		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own ends at %s and is more up to date",
-			m.Name(s.id), grant, m.Name(r.From), r.Term, position(r.LogIndex, r.LogTerm), own)
+			m.Name(s.id), grant, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), own)
 		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
 		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)

@@ -58,14 +58,14 @@ func (m *Machine) keepsFormerCommit(s *server, a *Action) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d", m.Name(s.id), end, former.N)
-	m.because(b, former.By, sprintf("commit %d", former.N))
+	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d", m.Name(s.id), m.written(end), m.written(former.N))
+	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
 	m.Because(b, s.startedAt, s.id, "restarts")
-	b.Allowed = sprintf("a log that ends at %d or later", former.N)
+	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
 	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
 	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
 	b.Fields = []Field{FieldLastIndex}
-	m.finish(b, sprintf("shows a log that ends at %d", end))
+	m.finish(b, sprintf("shows a log that ends at %d", m.written(end)))
 }
 
 // noteLengths tells the invariants how much s has committed, and where it writes next if it leads.

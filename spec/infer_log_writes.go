@@ -158,7 +158,7 @@ func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
 	prev, logs := m.leaderLog(term, e.Index-1), m.logsAfterPending(s)
 	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.holds(l, prev) })); b != nil {
 		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
-			m.Name(s.id), e.Index, m.TipText(prev), term, m.hasAt(s, prev.Index))
+			m.Name(s.id), m.written(e.Index), m.TipText(prev), term, m.hasAt(s, prev.Index))
 		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Rooted && run.Leader != Nil {
 			m.Because(b, run.Ref, run.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(run.Parent)))
 		}
@@ -169,6 +169,6 @@ func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
 			b.Help = "if a follower logs each entry that it writes, say so in a mapping: conventions: {eachEntry: true}"
 		}
 		b.Allowed = sprintf("rejecting the request until it has %s", m.TipText(prev))
-		m.finish(b, sprintf("appends entry %d", e.Index), FieldEntryIndex, FieldLastIndex)
+		m.finish(b, sprintf("appends entry %d", m.written(e.Index)), FieldEntryIndex, FieldLastIndex)
 	}
 }

@@ -255,7 +255,7 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 			m.Name(s.id), m.TipText(at), term)
 		m.BecauseLeader(b, term)
 		b.Allowed = "min(leaderCommit, index of the last entry that matches the leader's)"
-		m.finish(b, sprintf("shows commit index %d", at.Index), FieldCommit, FieldLastIndex)
+		m.finish(b, sprintf("shows commit index %d", m.written(at.Index)), FieldCommit, FieldLastIndex)
 	}
 }
 

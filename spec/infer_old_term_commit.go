@@ -55,13 +55,13 @@ func (m *Machine) hasCommittedOwnEntry(s *server) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("leader %s of term %d raised its commit index to %d and no further; that entry must be from an earlier term", m.Name(s.id), last.term, last.N)
-	m.Because(b, earlier.By.Ref, earlier.By.server(), sprintf("commits %d as leader of term %d", earlier.N, earlier.term))
+	b.Message = sprintf("leader %s of term %d raised its commit index to %d and no further; that entry must be from an earlier term", m.Name(s.id), last.term, m.written(last.N))
+	m.Because(b, earlier.By.Ref, earlier.By.server(), sprintf("commits %d as leader of term %d", m.written(earlier.N), earlier.term))
 	if earlier.N == 0 {
-		m.Because(b, m.Lineage.Run(m.Lineage.Find(last.term)).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.firstOwn(s)-1))
+		m.Because(b, m.Lineage.Run(m.Lineage.Find(last.term)).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.written(m.firstOwn(s)-1)))
 	}
-	m.Because(b, last.By.Ref, s.id, sprintf("commits %d", last.N))
-	b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", last.N, last.term)
+	m.Because(b, last.By.Ref, s.id, sprintf("commits %d", m.written(last.N)))
+	b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", m.written(last.N), last.term)
 	b.Doubt("the line names one of several entries that were committed together; then call its value index, and not commitIndex")
 	m.finish(b, "takes the next request")
 }

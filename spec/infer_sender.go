@@ -59,7 +59,7 @@ func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
 	}
 	if b := m.broken(SendsOwnLog, sender); b != nil {
 		b.Message = sprintf("leader %s of term %d sent %s entries that follow %s; its own log has %s there",
-			m.Name(sender.id), msg.Term, m.Name(s.id), position(msg.LogIndex, msg.LogTerm), m.TipText(own))
+			m.Name(sender.id), msg.Term, m.Name(s.id), m.position(msg.LogIndex, msg.LogTerm), m.TipText(own))
 		m.BecauseLeader(b, msg.Term)
 		b.Allowed = "a request that follows " + m.TipText(own)
 		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
@@ -128,12 +128,12 @@ func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
 		return
 	}
 	b.Message = sprintf("leader %s of term %d told %s that %d is committed; of the voters %s, only %s had entry %d by then",
-		m.Name(sender.id), msg.Term, m.Name(s.id), n, m.configText(m.Group.ConfigOf(s.configs[1])), m.setText(held), counted)
+		m.Name(sender.id), msg.Term, m.Name(s.id), m.written(n), m.configText(m.Group.ConfigOf(s.configs[1])), m.setText(held), m.written(counted))
 	m.BecauseLeader(b, msg.Term)
 	m.becauseAnswered(b, sender)
-	b.Allowed = sprintf("a leaderCommit of at most %d", m.MaxCommit)
+	b.Allowed = sprintf("a leaderCommit of at most %d", m.written(m.MaxCommit))
 	b.Help = "leaderCommit is the leader's commit index, and not the length of its log"
-	m.finish(b, sprintf("receives leaderCommit %d", n), FieldMessageCommit)
+	m.finish(b, sprintf("receives leaderCommit %d", m.written(n)), FieldMessageCommit)
 }
 
 // showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
@@ -172,9 +172,9 @@ func (m *Machine) acceptsAfterPrev(s *server, answer *Message) {
 		return
 	}
 	if b := m.broken(PrevMatch, s); b != nil {
-		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s", m.Name(s.id), position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
+		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s", m.Name(s.id), m.position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
 		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s reject", m.Name(s.id), m.Name(r.From))
-		m.finish(b, sprintf("acknowledges %d", answer.Match), FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldMessageResult)
+		m.finish(b, sprintf("acknowledges %d", m.written(answer.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldMessageResult)
 	}
 }

@@ -38,7 +38,7 @@ func (m *Book) Lacks(id ID, truth *State) string {
 			return ""
 		}
 	}
-	return sprintf("log %s, not %s", position(truth.LastIndex, truth.LastTerm), r.logsText(&logs))
+	return sprintf("log %s, not %s", r.position(truth.LastIndex, truth.LastTerm), r.logsText(&logs))
 }
 
 // Sharp says which variables of a server are known well: its log exactly, the others

@@ -10,7 +10,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	if m.quiet {
 		return shorter
 	}
-	last := position(index, term)
+	last := m.position(index, term)
 	l := &s.logs.of[0] // the log last shown; the others may have followed from it
 	var r *request
 	if rule == nil {
@@ -49,11 +49,11 @@ func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
 	}
 	b := m.broken(rule, s)
 	own := m.logsText(&s.logs)
-	b.Message = sprintf("server %s gives its last entry, %d, the term 0; its log ends at %s", m.Name(s.id), index, own)
+	b.Message = sprintf("server %s gives its last entry, %d, the term 0; its log ends at %s", m.Name(s.id), m.written(index), own)
 	b.Allowed = "a log that ends at " + own
 	b.Help = "after a snapshot, the last term of an empty log is the snapshot's; if the recorder does not know the term, leave the key out"
 	m.because(b, s.snapshot.by, "log "+m.TipText(s.snapshot.tip))
-	m.finish(b, sprintf("shows a log that ends at %d@0", index), FieldLastIndex, FieldLastTerm, FieldMessageLogTerm)
+	m.finish(b, sprintf("shows a log that ends at %d@0", m.written(index)), FieldLastIndex, FieldLastTerm, FieldMessageLogTerm)
 }
 
 // leaderCuts records the fact that a leader changed what was in its log. The invariant
@@ -119,10 +119,10 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 	case PrevMatch:
 		b.Message = sprintf("server %s accepted entries that follow %s, and its log now ends at %s; before, it ended at %s and did not have that entry",
-			name, position(r.LogIndex, r.LogTerm), last, had)
+			name, m.position(r.LogIndex, r.LogTerm), last, had)
 		b.Allowed = sprintf("%s → %s reject", name, m.Name(r.From))
 	case TruncateAtConflict:
-		b.Message = sprintf("server %s changed its log from %s to %s; it must truncate at the first conflict with its leader's entries, which end at %d", name, had, last, r.end())
+		b.Message = sprintf("server %s changed its log from %s to %s; it must truncate at the first conflict with its leader's entries, which end at %d", name, had, last, m.written(r.end()))
 	case TruncateNeedsConflict:
 		b.Message = sprintf("server %s shortened its log from %s to %s; no entry that its leader sent conflicts with one of its own", name, had, last)
 		b.Help = "it may be truncating at the end of every request instead of at the first conflict; a late request then removes entries"
@@ -134,12 +134,12 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 // cutsCommitted reports a log that lost what its server knew to be committed.
 func (m *Machine) cutsCommitted(s *server, index, term uint64) {
 	if b := m.breaks(TruncateKeepsCommitted, s, Fails); b != nil {
-		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(&s.logs.of[0]), position(index, term), s.commit.Lo.N)
+		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(&s.logs.of[0]), m.position(index, term), m.written(s.commit.Lo.N))
 		if l := &s.logs.of[0]; s.logs.any || l.End == Any || l.End <= index {
-			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed", m.Name(s.id), position(index, term), s.commit.Lo.N)
+			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed", m.Name(s.id), m.position(index, term), m.written(s.commit.Lo.N))
 		}
-		b.Allowed = sprintf("removing entries after %d only", s.commit.Lo.N)
-		m.finish(b, sprintf("shows a log that ends at %d", index), FieldLastIndex, FieldCommit)
+		b.Allowed = sprintf("removing entries after %d only", m.written(s.commit.Lo.N))
+		m.finish(b, sprintf("shows a log that ends at %d", m.written(index)), FieldLastIndex, FieldCommit)
 	}
 }
 
@@ -154,29 +154,29 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	fields := []Field{FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldEntryIndex, FieldEntryTerm}
 	switch rule {
 	case SendsWithinLog:
-		b.Message = sprintf("leader %s sent %s entries up to %d; its own log %s", m.Name(s.id), m.Name(msg.To), index, own)
+		b.Message = sprintf("leader %s sent %s entries up to %d; its own log %s", m.Name(s.id), m.Name(msg.To), m.written(index), own)
 	case ConflictRemoved:
-		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), m.written(index), term, own)
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 		m.keptConflict(s, index)
 	case ApplyOwnLog:
-		b.Message = sprintf("server %s applied entry %d@%d; its log %s", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s applied entry %d@%d; its log %s", m.Name(s.id), m.written(index), term, own)
 	case AckImpliesCommitted:
-		b.Message = sprintf("server %s told a client that entry %d@%d is committed; its log %s", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s told a client that entry %d@%d is committed; its log %s", m.Name(s.id), m.written(index), term, own)
 	case AppendNeedsRequest:
-		b.Message = sprintf("server %s shows entry %d@%d; its log %s", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s shows entry %d@%d; its log %s", m.Name(s.id), m.written(index), term, own)
 	case SnapshotTerm:
-		b.Message = sprintf("server %s took a snapshot that ends at %d@%d; its log %s", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s took a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.written(index), term, own)
 		fields = []Field{FieldLastIndex, FieldSnapshotIndex, FieldSnapshotTerm}
 		if m.action.Kind == Send {
-			b.Message = sprintf("leader %s sent %s a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.Name(msg.To), index, term, own)
+			b.Message = sprintf("leader %s sent %s a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.Name(msg.To), m.written(index), term, own)
 			fields = []Field{FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm}
 		}
 	default:
-		b.Message = sprintf("leader %s sent %s entry %d@%d; its own log %s", m.Name(s.id), m.Name(msg.To), index, term, own)
+		b.Message = sprintf("leader %s sent %s entry %d@%d; its own log %s", m.Name(s.id), m.Name(msg.To), m.written(index), term, own)
 		m.becauseInstalled(b, s, index, term)
 	}
-	m.finish(b, sprintf("shows entry %d@%d", index, term), fields...)
+	m.finish(b, sprintf("shows entry %d@%d", m.written(index), term), fields...)
 }
 
 // keptConflict records that s never had an entry that it acknowledged. A leader that counted it may have had no
@@ -200,14 +200,14 @@ func (m *Machine) becauseSent(b *Breach, r *request) {
 	switch {
 	case r == nil:
 	case r.Type <= PreVoteResponse:
-		m.because(b, r.by, sprintf("term %d, last %s", r.Term, position(r.LogIndex, r.LogTerm)))
+		m.because(b, r.by, sprintf("term %d, last %s", r.Term, m.position(r.LogIndex, r.LogTerm)))
 	case r.Type == InstallSnapshotRequest:
-		m.because(b, r.by, sprintf("term %d, a snapshot up to %s", r.Term, position(r.LogIndex, r.LogTerm)))
+		m.because(b, r.by, sprintf("term %d, a snapshot up to %s", r.Term, m.position(r.LogIndex, r.LogTerm)))
 	default:
 		entries := sprintf("%d entries", r.end()-r.LogIndex)
 		if r.end()-r.LogIndex == 1 {
 			entries = "1 entry"
 		}
-		m.because(b, r.by, sprintf("term %d, prev %s, %s", r.Term, position(r.LogIndex, r.LogTerm), entries))
+		m.because(b, r.by, sprintf("term %d, prev %s, %s", r.Term, m.position(r.LogIndex, r.LogTerm), entries))
 	}
 }

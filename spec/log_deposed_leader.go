@@ -81,7 +81,7 @@ func (m *Machine) keepsOwnLog(s *server) {
 // sendsLate checks a leader's request that s sends after it has stepped down.
 func (m *Machine) sendsLate(s *server, msg *Message) {
 	if index, term := m.entryOfSuccessor(msg); term != 0 {
-		m.reportLate(s, "entry "+position(index, term), "its log did not have that entry while it led", Bound{})
+		m.reportLate(s, "entry "+m.position(index, term), "its log did not have that entry while it led", Bound{})
 		return
 	}
 	led := s.leadership(msg.Term)
@@ -100,11 +100,11 @@ func (m *Machine) sendsLate(s *server, msg *Message) {
 	lacksConsistencyCheck := msg.Type == HeartbeatRequest && msg.Has&MsgLogIndex == 0
 	switch {
 	case msg.Type == InstallSnapshotRequest && msg.LogIndex > led.commit.N:
-		m.reportLate(s, sprintf("a snapshot up to %d", msg.LogIndex), sprintf(limit, led.commit.N), led.commit)
+		m.reportLate(s, sprintf("a snapshot up to %d", m.written(msg.LogIndex)), sprintf(limit, m.written(led.commit.N)), led.commit)
 	case msg.Commit > led.commit.N:
-		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf(limit, led.commit.N), led.commit)
+		m.reportLate(s, sprintf("leaderCommit %d", m.written(msg.Commit)), sprintf(limit, m.written(led.commit.N)), led.commit)
 	case lacksConsistencyCheck && msg.To != s.id && msg.Commit > match:
-		m.reportLate(s, sprintf("leaderCommit %d", msg.Commit), sprintf("%s had acknowledged only %d", m.Name(msg.To), match), Bound{})
+		m.reportLate(s, sprintf("leaderCommit %d", m.written(msg.Commit)), sprintf("%s had acknowledged only %d", m.Name(msg.To), m.written(match)), Bound{})
 	default:
 		m.decide(lateRequestFromOwnTerm, Holds)
 	}
@@ -132,7 +132,7 @@ func (m *Machine) reportLate(s *server, what, why string, commit Bound) {
 	}
 	b.Message = sprintf("server %s sent %s a request of term %d with %s after it had stepped down; %s", m.Name(s.id), m.Name(msg.To), msg.Term, what, why)
 	m.BecauseLeader(b, msg.Term)
-	m.because(b, commit.By, sprintf("commit at most %d", commit.N))
+	m.because(b, commit.By, sprintf("commit at most %d", m.written(commit.N)))
 	b.Allowed = sprintf("a request that it could have built while it led term %d", msg.Term)
 	b.Help = "read the term, the entries and the commit index of a request together, and only while leading"
 	m.finish(b, "sends "+what, FieldMessageTerm, FieldMessageIndex, FieldMessageCommit)

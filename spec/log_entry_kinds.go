@@ -40,10 +40,10 @@ func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string)
 		return false
 	}
 	if b := m.broken(rule, s); b != nil {
-		what = sprintf(what, m.action.Index)
-		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, skipped.index, s.applied.Hi.N)
-		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", skipped.index))
-		b.Allowed = sprintf("applying entry %d first", skipped.index)
+		what = sprintf(what, m.written(m.action.Index))
+		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, m.written(skipped.index), m.written(s.applied.Hi.N))
+		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", m.written(skipped.index)))
+		b.Allowed = sprintf("applying entry %d first", m.written(skipped.index))
 		b.About = "skipped command"
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}

@@ -16,9 +16,9 @@ func (m *Machine) entriesInRow(s *server, a *Action) {
 		}
 		if b := m.breaks(SendsOwnLog, s, Fails); b != nil {
 			b.Message = sprintf("the request of leader %s to %s has entry %d in the place of entry %d; its prevLogIndex is %d",
-				m.Name(msg.From), m.Name(msg.To), index, due, msg.LogIndex)
+				m.Name(msg.From), m.Name(msg.To), m.written(index), m.written(due), m.written(msg.LogIndex))
 			b.Allowed = "entries that follow prevLogIndex without a gap"
-			m.finish(b, sprintf("shows entry %d in the request", index), FieldMessageIndex, FieldEntryIndex)
+			m.finish(b, sprintf("shows entry %d in the request", m.written(index)), FieldMessageIndex, FieldEntryIndex)
 		}
 		return
 	}
@@ -74,8 +74,8 @@ func (m *Machine) arrivesAsSent(s *server, a *Action) {
 		return
 	}
 	b.Message = sprintf("server %s received entry %s from leader %s of term %d, whose log has %s there",
-		m.Name(s.id), position(index, term), m.Name(msg.From), msg.Term, m.TipText(t))
+		m.Name(s.id), m.position(index, term), m.Name(msg.From), msg.Term, m.TipText(t))
 	b.Allowed = "a request with " + m.TipText(t)
 	b.Help = "the request may share memory with a log that has changed since it was sent"
-	m.finish(b, "receives entry "+position(index, term), FieldEntryIndex, FieldEntryTerm)
+	m.finish(b, "receives entry "+m.position(index, term), FieldEntryIndex, FieldEntryTerm)
 }

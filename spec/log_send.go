@@ -83,10 +83,10 @@ func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
 	}
 	k := s.matchOf(msg.To).Hi
 	if b := m.breaks(SendsOwnCommit, s, Is(msg.Commit <= k.N)); b != nil {
-		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d", m.Name(s.id), m.Name(msg.To), msg.Commit, m.Name(msg.To), k.N)
-		m.because(b, k.By, sprintf("matchIndex of %s is %d", m.Name(msg.To), k.N))
-		b.Allowed = sprintf("a leaderCommit of at most %d", k.N)
-		m.finish(b, sprintf("sends leaderCommit %d", msg.Commit), FieldMessageCommit)
+		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d", m.Name(s.id), m.Name(msg.To), m.written(msg.Commit), m.Name(msg.To), m.written(k.N))
+		m.because(b, k.By, sprintf("matchIndex of %s is %d", m.Name(msg.To), m.written(k.N)))
+		b.Allowed = sprintf("a leaderCommit of at most %d", m.written(k.N))
+		m.finish(b, sprintf("sends leaderCommit %d", m.written(msg.Commit)), FieldMessageCommit)
 	}
 }
 
@@ -140,6 +140,6 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(t), m.hasAt(s, t.Index))
 		m.becauseSent(b, s.leaderRequests.last(AppendEntriesRequest, Nil, 0))
 		b.Allowed = "acknowledging only entries that match the leader's log"
-		m.finish(b, sprintf("acknowledges %d", msg.Match), FieldLastIndex, FieldMessageIndex, FieldMessageResult)
+		m.finish(b, sprintf("acknowledges %d", m.written(msg.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageResult)
 	}
 }

@@ -111,16 +111,16 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
-		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's", m.Name(s.id), s.term.Hi.N, e.Index, e.Term)
+		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's", m.Name(s.id), s.term.Hi.N, m.written(e.Index), e.Term)
 		m.because(b, s.term.Hi.By, sprintf("term %d", s.term.Hi.N))
-		m.finish(b, sprintf("writes entry %d@%d", e.Index, e.Term), FieldEntryTerm, FieldTerm)
+		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldTerm)
 	}
 	if before == 0 {
 		return
 	}
 	if b := m.breaks(TermsNondecreasing, s, Is(e.Term >= before)); b != nil {
-		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log", m.Name(s.id), e.Index, e.Term, e.Index-1, before)
-		m.finish(b, sprintf("writes entry %d@%d", e.Index, e.Term), FieldEntryTerm, FieldLastIndex)
+		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log", m.Name(s.id), m.written(e.Index), e.Term, m.written(e.Index-1), before)
+		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldLastIndex)
 	}
 }
 
@@ -132,8 +132,8 @@ func (m *Machine) contiguous(s *server, e *Entry) {
 		truth = late.reach(e.Index - 1)
 	}
 	if b := m.breaks(Contiguous, s, truth); b != nil {
-		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap", m.Name(s.id), e.Index, m.logsText(&s.logs))
-		m.finish(b, sprintf("writes entry %d", e.Index), FieldEntryIndex, FieldLastIndex)
+		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap", m.Name(s.id), m.written(e.Index), m.logsText(&s.logs))
+		m.finish(b, sprintf("writes entry %d", m.written(e.Index)), FieldEntryIndex, FieldLastIndex)
 	}
 }
 

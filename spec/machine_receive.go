@@ -150,8 +150,8 @@ func (m *Machine) withinLeaderLog(s *server, msg *Message) {
 		return
 	}
 	if b := m.breaks(AckWithinLeaderLog, s, m.reaches(s, msg.Match)); b != nil {
-		b.Message = sprintf("server %s acknowledged %d to leader %s of term %d, whose log ends at %s", m.Name(msg.From), msg.Match, m.Name(s.id), msg.Term, m.logsText(&s.logs))
-		m.finish(b, sprintf("receives the acknowledgement of %d", msg.Match), FieldLastIndex, FieldMessageIndex)
+		b.Message = sprintf("server %s acknowledged %d to leader %s of term %d, whose log ends at %s", m.Name(msg.From), m.written(msg.Match), m.Name(s.id), msg.Term, m.logsText(&s.logs))
+		m.finish(b, sprintf("receives the acknowledgement of %d", m.written(msg.Match)), FieldLastIndex, FieldMessageIndex)
 	}
 }
 
@@ -181,10 +181,10 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 		truth = Fails
 	}
 	if b := m.breaks(MatchKeepsAcknowledged, s, truth); b != nil {
-		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d", m.Name(s.id), msg.Term, kept, m.Name(peer), before.N)
-		m.because(b, before.By, sprintf("matchIndex of %s is %d", m.Name(peer), before.N))
-		b.Allowed = sprintf("matchIndex %d, or 0 if %s was removed and added again", before.N, m.Name(peer))
-		m.finish(b, sprintf("has matchIndex %d of %s", kept, m.Name(peer)), FieldPeer, FieldLeaderMatch)
+		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d", m.Name(s.id), msg.Term, m.written(kept), m.Name(peer), m.written(before.N))
+		m.because(b, before.By, sprintf("matchIndex of %s is %d", m.Name(peer), m.written(before.N)))
+		b.Allowed = sprintf("matchIndex %d, or 0 if %s was removed and added again", m.written(before.N), m.Name(peer))
+		m.finish(b, sprintf("has matchIndex %d of %s", m.written(kept), m.Name(peer)), FieldPeer, FieldLeaderMatch)
 	}
 }
 

@@ -260,24 +260,24 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 		return may
 	}
 	if b := m.breaks(RestartKeepsLog, s, Fails); b != nil {
-		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s", m.Name(s.id), c.LastIndex, m.TipText(d.proof))
+		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 		m.because(b, d.proofBy, "log "+m.TipText(d.proof))
-		b.Allowed = sprintf("a log that ends at %d or later", d.proof.Index)
+		b.Allowed = sprintf("a log that ends at %d or later", m.written(d.proof.Index))
 		b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
 		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.Group.Shows&ShowsPersist == 0 {
-			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s", m.Name(s.id), c.LastIndex, m.TipText(d.proof))
+			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 			b.Help = "a leader may count its own copy only when that is persisted (thesis §10.2.1)"
 		}
 		if counter := d.proofBy.server(); counter != s.id && d.proofBy.message() != AppendEntriesResponse {
 			b.Message = sprintf("the log of server %s ends at %d after a restart; leader %s needed its copy of %s for a commit",
-				m.Name(s.id), c.LastIndex, m.Name(counter), m.TipText(d.proof))
+				m.Name(s.id), m.written(c.LastIndex), m.Name(counter), m.TipText(d.proof))
 		}
 		if c.LastIndex >= d.proof.Index { // it is too long, not too short
-			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries", m.Name(s.id), c.LastIndex)
+			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries", m.Name(s.id), m.written(c.LastIndex))
 			b.Allowed = "a log that ends no later than " + m.logsText(&d.logs)
 			b.Help = ""
 		}
-		m.finish(b, sprintf("shows a log that ends at %d", c.LastIndex), FieldLastIndex)
+		m.finish(b, sprintf("shows a log that ends at %d", m.written(c.LastIndex)), FieldLastIndex)
 	}
 	d.proof = Tip{}
 	may.add(Log{End: c.LastIndex})

@@ -69,7 +69,7 @@ func (m *Machine) winsWithOfferedLog(s *server) {
 	}
 	truth := m.inForce(s, func(c *Config) bool { return void == nil || c.Quorum(valid) })
 	if b := m.breaks(winnerHasOfferedLog, s, truth); b != nil {
-		lost := position(void.lastIndex, void.lastTerm)
+		lost := m.position(void.lastIndex, void.lastTerm)
 		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
 			m.Name(s.id), term, m.logText(l), m.Name(void.by.server()), lost)
 		m.because(b, void.by, "votes for a log that ends at "+lost)

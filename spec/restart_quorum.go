@@ -110,9 +110,9 @@ func (m *Machine) revealsEarlierCount(s *server, n uint64) {
 		return
 	}
 	b.Message = sprintf("server %s takes %s for committed; only %s may have that entry, which is no majority", m.Name(s.id), m.TipText(entry), m.setText(q.members))
-	b.Allowed = sprintf("a commit index of at most %d", m.MaxCommit)
+	b.Allowed = sprintf("a commit index of at most %d", m.written(m.MaxCommit))
 	b.Help = "a server that it has counted as leader may have lost its copy in a restart"
-	m.finish(b, sprintf("shows commit index %d", n), FieldCommit)
+	m.finish(b, sprintf("shows commit index %d", m.written(n)), FieldCommit)
 }
 
 // lostCopy reports whether s has restarted without the entry t, and cannot have got it again.
@@ -131,14 +131,14 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 		return
 	}
 	b.Message = sprintf("server %s acknowledged %s and restarted without it; leader %s needs that copy to commit %d",
-		m.Name(s.id), m.TipText(t), m.Name(leader.id), n)
+		m.Name(s.id), m.TipText(t), m.Name(leader.id), m.written(n))
 	m.Because(b, s.startedAt, s.id, "restarts")
 	m.because(b, s.logs.by, "log "+m.logsText(&s.logs))
 	m.becauseAnswered(b, leader)
-	b.Allowed = sprintf("a log that ends at %d or later after the restart", t.Index)
+	b.Allowed = sprintf("a log that ends at %d or later after the restart", m.written(t.Index))
 	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
 	b.Fields = []Field{FieldCommit}
-	m.finish(b, sprintf("commits %d", n))
+	m.finish(b, sprintf("commits %d", m.written(n)))
 }
 
 // countsVotes checks that the votes which s needs to win its term are still on the disks of their servers.

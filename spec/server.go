@@ -198,9 +198,4 @@ func (f StateFields) when(known bool) StateFields {
 }
 
 // Last writes the end of the log: "9@4", or "9@?" if the term is not known.
-func (c *State) Last() string {
-	if c.LastIndex > 0 && c.Has&HasLastTerm == 0 {
-		return sprintf("%d@?", c.LastIndex)
-	}
-	return position(c.LastIndex, c.LastTerm)
-}
+func (c *State) Last() string { return (&Book{Group: &Group{}}).lastText(c) }

@@ -41,9 +41,9 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 		m.restsOnCommit(s, a.Index, SnapshotCommitted)
 		m.skipsCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
 	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
-		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), a.Index, s.applied.Hi.N)
-		b.Allowed = sprintf("a snapshot up to %d", s.applied.Hi.N)
-		m.finish(b, sprintf("takes a snapshot up to %d", a.Index), FieldSnapshotIndex, FieldApplied)
+		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), m.written(a.Index), m.written(s.applied.Hi.N))
+		b.Allowed = sprintf("a snapshot up to %d", m.written(s.applied.Hi.N))
+		m.finish(b, sprintf("takes a snapshot up to %d", m.written(a.Index)), FieldSnapshotIndex, FieldApplied)
 	}
 	namesEntry := a.Term != 0 && a.Index != 0
 	if l, one := s.logs.one(); namesEntry && (!one || a.Index <= l.End) {
@@ -159,9 +159,9 @@ func (m *Machine) restore(s *server, t Tip) {
 	}
 	if b := m.breaks(InstallKeepsCommitted, s, keeps); b != nil {
 		b.Message = sprintf("server %s replaced its log, which ended at %s, by a snapshot up to %d; everything up to %d was committed",
-			m.Name(s.id), m.logsText(&s.logs), t.Index, s.commit.Lo.N)
+			m.Name(s.id), m.logsText(&s.logs), m.written(t.Index), m.written(s.commit.Lo.N))
 		b.Allowed = "keeping the entries that follow the snapshot's last entry"
-		m.finish(b, sprintf("installs a snapshot up to %d", t.Index), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
+		m.finish(b, sprintf("installs a snapshot up to %d", m.written(t.Index)), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
 	}
 	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.quiet
 	s.logs = kept
@@ -203,7 +203,7 @@ func (m *Machine) installsFresh(s *server, r *request, index uint64) {
 	if b := m.breaks(StaleSnapshotRefused, s, s.term.keeps(r.Term)); b != nil {
 		b.Message = sprintf("server %s of term %d installed a snapshot that a leader of term %d sent", m.Name(s.id), s.term.Lo.N, r.Term)
 		m.becauseSent(b, r)
-		m.finish(b, sprintf("installs a snapshot up to %d", index), FieldTerm, FieldSnapshotIndex)
+		m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldTerm, FieldSnapshotIndex)
 	}
 }
 
@@ -220,10 +220,10 @@ func (m *Machine) installsWhole(s *server, r *request, a *Action, index uint64) 
 		truth = Is(sent.hash == a.Hash)
 	}
 	if b := m.breaks(SnapshotWhole, s, truth); b != nil {
-		b.Message = sprintf("server %s installed a snapshot up to %d that differs from the one that %s took", m.Name(s.id), index, m.Name(r.From))
-		m.because(b, sent.by, sprintf("takes a snapshot up to %d", index))
+		b.Message = sprintf("server %s installed a snapshot up to %d that differs from the one that %s took", m.Name(s.id), m.written(index), m.Name(r.From))
+		m.because(b, sent.by, sprintf("takes a snapshot up to %d", m.written(index)))
 		m.becauseSent(b, r)
-		m.finish(b, sprintf("installs a snapshot up to %d", index), FieldSnapshotIndex, FieldEntryHash)
+		m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldSnapshotIndex, FieldEntryHash)
 	}
 	s.snapshot.image = image{index, a.Hash, m.by, false}
 }
@@ -237,7 +237,7 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	}
 	at, _ := m.Lineage.At(in.tip, index)
 	b.Message = sprintf("leader %s sent %s entry %d@%d; the snapshot up to %s that it has installed has %s there",
-		m.Name(s.id), m.Name(m.action.Message.To), index, term, m.TipText(in.tip), m.TipText(at))
+		m.Name(s.id), m.Name(m.action.Message.To), m.written(index), term, m.TipText(in.tip), m.TipText(at))
 	m.because(b, in.overBy, "log "+m.TipText(in.over))
 	m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
 	if m.Lineage.HasTerm(in.over, index, term) == Holds {
@@ -253,9 +253,9 @@ func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
 	}
 	if b := m.breaks(rule, s, covers.reaches(max(first, 1)-1)); b != nil {
 		taken := covers.Hi.N
-		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap", m.Name(s.id), first, taken)
-		b.Allowed = sprintf("a log that begins at %d or earlier", taken+1)
-		m.finish(b, sprintf("has a log that begins at %d", first), FieldEntryIndex, FieldSnapshotIndex)
+		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap", m.Name(s.id), m.written(first), m.written(taken))
+		b.Allowed = sprintf("a log that begins at %d or earlier", m.written(taken+1))
+		m.finish(b, sprintf("has a log that begins at %d", m.written(first)), FieldEntryIndex, FieldSnapshotIndex)
 	}
 	m.discardsOldLog(s, first)
 }
@@ -284,13 +284,13 @@ func (m *Machine) discardsOldLog(s *server, first uint64) {
 	}
 	if b := m.breaks(SnapshotReplacesLog, s, truth); b != nil {
 		b.Message = sprintf("server %s keeps entries %d to %d of its old log, which ended at %s, under the snapshot up to %s that it has installed; the two contradict each other",
-			m.Name(s.id), first, left, m.TipText(in.over), m.TipText(in.tip))
+			m.Name(s.id), m.written(first), m.written(left), m.TipText(in.over), m.TipText(in.tip))
 		m.because(b, in.overBy, "log "+m.TipText(in.over))
 		m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
 		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(in.over))
 		b.Help = "if it becomes leader, it may send these entries as if they were committed"
 		b.Fields = []Field{FieldEntryIndex, FieldSnapshotIndex}
-		m.finish(b, sprintf("keeps its log from %d on", first))
+		m.finish(b, sprintf("keeps its log from %d on", m.written(first)))
 	}
 	in.judged = true
 }

@@ -60,16 +60,16 @@ func (m *Machine) installsOffered(s *server, index, term uint64) {
 	if b == nil {
 		return
 	}
-	end := sprintf("%d", index)
+	end := sprintf("%d", m.written(index))
 	if term != 0 {
-		end = position(index, term)
+		end = m.position(index, term)
 	}
 	b.Message = sprintf("server %s installed a snapshot up to %s; it has received no such snapshot", m.Name(s.id), end)
 	if r := &s.snapshot.offered; r.Type != NoMessage {
 		m.becauseSent(b, r)
 	}
 	b.Allowed = "installing a snapshot that a leader has sent"
-	m.finish(b, sprintf("installs a snapshot up to %d", index), FieldSnapshotIndex, FieldSnapshotTerm)
+	m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldSnapshotIndex, FieldSnapshotTerm)
 }
 
 // coversCommitted checks that a new snapshot which a line shows holds only committed entries. A server may store a

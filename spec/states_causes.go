@@ -57,10 +57,10 @@ func (m *Machine) holdsShownEntries(s *server, c *State, run *Run) {
 	}
 	if b := m.broken(AppendNeedsRequest, s); b != nil {
 		leader := m.Name(run.Leader)
-		b.Message = sprintf("the log of server %s ends at %s; %s, the leader of term %d, has shown no entry after %d", m.Name(s.id), c.Last(), leader, run.Term, run.End)
+		b.Message = sprintf("the log of server %s ends at %s; %s, the leader of term %d, has shown no entry after %d", m.Name(s.id), m.lastText(c), leader, run.Term, m.written(run.End))
 		b.Doubt(sprintf(`%s sends entries before its state has them; write that state first, with the unstored entries under "log"`, leader))
 		m.BecauseLeader(b, run.Term)
-		m.finish(b, "shows a log that ends at "+c.Last(), FieldLastIndex)
+		m.finish(b, "shows a log that ends at "+m.lastText(c), FieldLastIndex)
 	}
 }
 

@@ -100,10 +100,10 @@ func (m *Machine) keepsStored(s *server, c *State) {
 	loaded := Tip{c.LastIndex, m.Lineage.Find(c.lastTerm())}
 	truth := m.Lineage.Same(loaded, stored, stored.Index).unless(!m.believes(ShowsReceives) || c.lastTerm() > s.stored.LastTerm)
 	if b := m.breaks(RestartKeepsLog, s, truth); b != nil {
-		b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", m.Name(s.id), c.Last(), s.stored.Last())
-		m.because(b, s.storedBy, "stored log "+s.stored.Last())
-		b.Allowed = "a log that has " + s.stored.Last()
-		m.finish(b, "shows a log that ends at "+c.Last(), FieldLastIndex)
+		b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", m.Name(s.id), m.lastText(c), m.lastText(&s.stored))
+		m.because(b, s.storedBy, "stored log "+m.lastText(&s.stored))
+		b.Allowed = "a log that has " + m.lastText(&s.stored)
+		m.finish(b, "shows a log that ends at "+m.lastText(c), FieldLastIndex)
 	}
 }
 
@@ -116,7 +116,7 @@ func (m *Machine) becauseStored(b *Breach, s *server) {
 		if b.Rule == ElectionQuorum {
 			return sprintf("term %d and votedFor %s", disk.CurrentTerm, m.Name(disk.VotedFor))
 		}
-		return "log " + disk.Last()
+		return "log " + m.lastText(disk)
 	}
 	b.Message += sprintf("; on its own disk, %s has %s", m.Name(s.id), describe(&s.stored))
 	b.Help = `only what is "stored" counts towards a majority`

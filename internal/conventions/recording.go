@@ -10,4 +10,41 @@ type Recording struct {
 
 	Keys    []string // of the states, such as "term" or "voted_for = votedFor"
 	Ignored []string // those that no rule looks at
+
+	// Users can reach this type, so the fields below have functions in place of exported names.
+	misspelt       string
+	hasUnreadEntry bool
+	commands       map[uint64][2]string `state:"-"`
+	reader         any                  `state:"-"`
 }
+
+// NoteMisspelt takes a key of the header that seems to be meant for one without which a legal run can look faulty.
+func NoteMisspelt(r *Recording, key string) { r.misspelt = key }
+
+// Misspelt returns that key, or "".
+func Misspelt(r *Recording) string { return r.misspelt }
+
+// NoteUnreadEntry records that a log has an entry of which only the place is known.
+func NoteUnreadEntry(r *Recording) { r.hasUnreadEntry = true }
+
+// HasUnreadEntry reports whether there was one.
+func HasUnreadEntry(r *Recording) bool { return r.hasUnreadEntry }
+
+// NoteCommands takes the texts of two commands that differ at an index: that of an earlier state, and that of the current one.
+func NoteCommands(r *Recording, index uint64, earlier, current string) {
+	if r.commands == nil {
+		r.commands = make(map[uint64][2]string)
+	}
+	r.commands[index] = [2]string{earlier, current}
+}
+
+// CommandsAt returns those texts, or two empty ones.
+func CommandsAt(r *Recording, index uint64) (earlier, current string) {
+	return r.commands[index][0], r.commands[index][1]
+}
+
+// ForgetCommands begins the next state.
+func ForgetCommands(r *Recording) { r.commands = nil }
+
+// MemoryOfReader returns the place where the readers of several files keep what they share.
+func MemoryOfReader(r *Recording) *any { return &r.reader }

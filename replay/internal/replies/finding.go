@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -22,7 +23,7 @@ func (t *term) finding(r *msgcheck.Agreement, book *spec.Book) msgcheck.Finding 
 		reply.What = fmt.Sprintf("grants its vote of term %d", r.Term)
 	} else {
 		t.explainAcknowledgement(&f, &state, r, book)
-		reply.What = fmt.Sprintf("acknowledges the log up to %d", r.Match)
+		reply.What = fmt.Sprintf("acknowledges the log up to %d", conventions.Written(book.Group.Conventions, r.Match))
 	}
 	f.Why = []spec.Evidence{state, reply}
 	if t.last == 0 {
