@@ -1,6 +1,8 @@
 package ingest
 
 import (
+	"bytes"
+
 	"github.com/tracecheck/tracecheck/ingest/internal/lines"
 	"github.com/tracecheck/tracecheck/ingest/internal/spool"
 )
@@ -39,8 +41,11 @@ func (d *direction) backwards() bool {
 const directionLines = 1000
 
 // NewestFirst reports whether lines are in reverse order, as log viewers export them: nearly every time stamp goes
-// back.
+// back. A file that begins with our header is in order, whatever dates its commands hold.
 func NewestFirst(lines [][]byte) bool {
+	if len(lines) > 0 && bytes.Contains(bytes.ToLower(lines[0]), []byte(`"tracecheck":`)) {
+		return false
+	}
 	var d direction
 	for _, line := range lines {
 		if d.see(line, 0); d.later > 50 && d.earlier == 0 {

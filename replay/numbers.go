@@ -20,6 +20,8 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	switch {
 	case last == 0, a.Seq == last+1, sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
+	case sparse && l.group.OfStates: // its reader has seen the restart with which the count began anew
+		l.tallies[numberRule].Verified++
 	case countsAnew(a, last):
 		l.tallies[numberRule].Verified++
 		w.anew = !l.group.Complete
@@ -27,6 +29,9 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
+		if l.group.OfStates { // its reader has ruled out a second server of that name, and a new count
+			return false
+		}
 		l.late(w, a.Seq)
 		if a.Seq < last { // the server may count anew, after a restart whose line is missing
 			w.gap = true

@@ -21,10 +21,13 @@ type recordedStates struct {
 	announced   spec.Set            // the servers whose next restart has had a line among the calls
 	faults      []fault             // the latest; at most maxFaults
 
-	hasLostLine bool     // the run is no longer whole
-	changedAt   spec.Ref // the first state with other voters than the header; 0 if there is none
-	hasChanges  bool     // an entry has shown the configuration that it sets
-	hiddenKept  evidence // what some restart did not show
+	beginning          beginningOfRun
+	isMisplaced        bool     // a state has broken a rule, and the line that allows it may have the same time
+	followsRestartLine bool     `state:"-"` // of the current state
+	hasLostLine        bool     // the run is no longer whole
+	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none
+	hasChanges         bool     // an entry has shown the configuration that it sets
+	hiddenKept         evidence // what some restart did not show
 
 }
 
@@ -64,9 +67,12 @@ func (t *trial) beginSteps(o *Options) {
 // beforeState runs before the machine gets a step of a recording of states.
 func (c *Checker) beforeState(t *trial, a *spec.Action) {
 	g := t.group
-	if c.gaps > 0 && !t.hasLostLine {
+	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 || c.gaps > 0 && !t.hasLostLine {
 		t.hasLostLine = true
 		a.Flags |= spec.LinesLost
+		if t.besideCalls {
+			t.messageCheck.Lose()
+		}
 	}
 	if t.replies == nil && g.WholeRun {
 		t.replies = new(replies.Comparison)
@@ -79,6 +85,7 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 		t.counter().Call(a, &spec.Call{Restart: true})
 		t.messageCheck.Restart(a)
 	}
+	t.followsRestartLine = a.Kind == spec.Restart && t.announced.Has(a.Server)
 	if a.Kind == spec.Restart {
 		t.announced.Remove(a.Server)
 	}
@@ -104,7 +111,7 @@ func (c *Checker) compareState(t *trial, a *spec.Action) {
 // compareReplies counts the replies of the last calls towards the majorities of the states, and compares them with those.
 func (c *Checker) compareReplies(t *trial) {
 	for _, r := range t.messageCheck.Agreements() {
-		if t.replies == nil || c.gaps > 0 {
+		if t.replies == nil || c.gaps > 0 || t.hasLostLine {
 			break
 		}
 		if !r.IsHeartbeat {
@@ -124,7 +131,7 @@ var countedReply = &spec.Call{}
 
 func (c *Checker) listReplies(t *trial) {
 	for _, found := range t.replies.Take() {
-		if c.gaps == 0 { // otherwise the state may be among the lost lines
+		if c.gaps == 0 && !t.hasLostLine { // otherwise the state may be among the lost lines
 			c.listMessageFinding(t, &found)
 		}
 	}

@@ -2,6 +2,7 @@ package names
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 )
@@ -33,8 +34,36 @@ func IsOfCalls(line gjson.Result) bool {
 			hasRequest = hasRequest || v.IsObject() && slices.Contains(RequestKeys, simple)
 		}
 	}
+	if isEvent && HasKeysOfState(line) { // a state may show the message that has caused it
+		return false
+	}
 	isCall := hasReceiver && hasRequest
 	return isCall || isAdded && !isEvent && !IsState(line) // an event or a state may have a key such as "config" too
+}
+
+// IsHeader reports whether a line has the key of our header, in any letter case.
+func IsHeader(line gjson.Result) bool {
+	for name := range line.ForEach {
+		if strings.EqualFold(name.Str, "tracecheck") {
+			return true
+		}
+	}
+	return false
+}
+
+// HasKeysOfState reports whether a line has the documented keys for a server, its role, its term and its commit index.
+func HasKeysOfState(line gjson.Result) bool {
+	return CountKeys(line, "server", "role", "term", "commitindex") >= 4
+}
+
+// CountKeys returns how many keys of a line have one of some [Simple] names.
+func CountKeys(line gjson.Result, simple ...string) (n int) {
+	for name := range line.ForEach {
+		if slices.Contains(simple, Simple(name.Str)) {
+			n++
+		}
+	}
+	return n
 }
 
 // IsState reports whether a line has a term together with another variable of a server. They may be in an object of their own.

@@ -111,6 +111,9 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 	if c.last.ordinary {
 		c.cover(c.last, s)
 	}
+	if !c.last.ordinary && s.out.Verdict == adapters.Checked {
+		c.markTie(s)
+	}
 	*rec, *a = s.rec, s.action
 	rec.Ref = c.refs.next(ingest.SplitRef(s.rec.Ref))
 	a.Ref = rec.Ref
@@ -215,6 +218,9 @@ func (c *Merge) Describe() string {
 	var parts []string
 	for _, m := range c.members {
 		parts = append(parts, m.legend()+" "+m.server.Describe())
+	}
+	if len(parts) == 1 && (roster.Cluster{Servers: c.Servers()}).IsWholeTest() {
+		return "one recording: " + c.members[0].server.Describe()
 	}
 	if len(parts) == 1 {
 		return "one log of server " + parts[0]

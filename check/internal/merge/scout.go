@@ -45,7 +45,10 @@ func (m *member) decodeAhead(s *slot) adapters.Decoder {
 func (m *member) decodeInTurn(s *slot) {
 	place := s.action.Flags & (spec.Unplaced | spec.Ahead | spec.Arrived)
 	wasReceipt := s.action.Kind == spec.Receive
-	s.out = m.Decode(&s.rec, &s.action)
+	decoder := m.Inner
+	if s.out = m.Decode(&s.rec, &s.action); m.Inner != decoder { // the line has shown that another one must read this log
+		m.sendScout()
+	}
 	if s.action.Kind == spec.Receive && !wasReceipt { // nothing has waited for its send
 		place |= spec.Unplaced
 	}

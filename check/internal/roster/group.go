@@ -45,6 +45,7 @@ func Group(logs []*Log) Roster {
 		c.Assumed = slices.Concat(c.refuted(), in.assumeOf(c))
 		for _, s := range c.Servers {
 			c.Left = append(c.Left, s.omissions(logs)...)
+			c.Assumed = append(c.Assumed, s.guessOfPieces(logs)...)
 		}
 		c.Left = append(c.Left, c.blanks(r.Unread)...)
 		c.Assumed = append(c.Assumed, c.otherNames()...)
@@ -72,7 +73,7 @@ func sortOut(logs []*Log) (r Roster) {
 	}
 
 	var joined []*Server
-	for _, system := range lists.GroupBy(servers, (*Server).system) {
+	for _, system := range lists.GroupBy(joinRecordings(servers), (*Server).system) {
 		for _, join := range signs {
 			system = join(system)
 		}

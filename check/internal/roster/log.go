@@ -32,6 +32,8 @@ type Log struct {
 	// section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
 	section bool
 
+	continues bool `state:"-"` // it is the next piece of a recording; see [joinRecordings]
+
 	survey
 	file  ingest.File
 	kept  func() [][]byte // the lines of a live log, or nil if it has dropped some; nil for a finished one

@@ -48,7 +48,7 @@ func (s *Server) Certain() []*Log {
 // runs of one configuration. Then the later log must go on in the term of the earlier one, and two things must agree.
 func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 	switch {
-	case a.Given != "" && a.Given == b.Given, a.Empty(), b.Empty(), hasOneOrigin(a, b):
+	case a.Given != "" && a.Given == b.Given, a.Empty(), b.Empty(), hasOneOrigin(a, b), b.continues:
 		return true
 	case s.overlap && a.last >= b.first.Time: // they have lines in common
 		return true

@@ -106,8 +106,9 @@ func serverOf(l *Log) ingest.Origin {
 // isFile reports whether the server has whole files, and not their lines with one of several prefixes.
 func (s *Server) isFile() bool { return s.Logs[0].isFile() }
 
-// rotatedNames joins the files that are named like the pieces of one log.
-func rotatedNames(servers []*Server) []*Server {
+// rotatedSets returns the files that are named like the pieces of one log, oldest first. putInOrder may correct the order of
+// their names, and reports whether they can be such pieces.
+func rotatedSets(servers []*Server, putInOrder func([]*Server) bool) (sets [][]*Server) {
 	byPath := map[string]*Server{}
 	var paths []string
 	for _, s := range servers {
@@ -120,10 +121,17 @@ func rotatedNames(servers []*Server) []*Server {
 		for _, path := range set {
 			pieces = append(pieces, byPath[path])
 		}
-		if len(pieces) == 1 || !inTimeOrder(pieces) {
-			continue
+		if len(pieces) > 1 && putInOrder(pieces) {
+			sets = append(sets, pieces)
 		}
-		mayBeServers := logname.IsNumbered(set[len(set)-1]) // node.1 and node.2
+	}
+	return sets
+}
+
+// rotatedNames joins those pieces.
+func rotatedNames(servers []*Server) []*Server {
+	for _, pieces := range rotatedSets(servers, inTimeOrder) {
+		mayBeServers := logname.IsNumbered(pieces[len(pieces)-1].path()) // node.1 and node.2
 		log := pieces[0]
 		for _, next := range pieces[1:] {
 			if mayBeServers && !seemPieces(log, next) || !mayBeOne(log, next) || overlap(log, next) {

@@ -79,6 +79,9 @@ func separators(head []byte) (found []byte) {
 	if len(first) == 0 || first[0] == '{' || first[0] == '[' || shape.HasClock(first) {
 		return nil
 	}
+	if bytes.Contains(first, []byte(`{"`)) && bytes.HasPrefix(rest, []byte("{")) { // JSON lines, behind the words of a test runner
+		return nil
+	}
 	for _, separator := range []byte(",;\t") {
 		if bytes.IndexByte(bytes.TrimRight(first, " \r,"), separator) > 0 && !recurs(first, rest, separator) {
 			found = append(found, separator)

@@ -42,9 +42,9 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                                   // adapters/internal/names
-	"fragment":    {"ingest"},                                           // adapters/internal/fragment
-	"header":      {"skipped", "names", "oldnames", "adapters", "spec"}, // adapters/internal/header
+	"names":       {"ingest", "spec"},                                             // adapters/internal/names
+	"fragment":    {"ingest"},                                                     // adapters/internal/fragment
+	"header":      {"skipped", "names", "oldnames", "ingest", "adapters", "spec"}, // adapters/internal/header
 	"recording":   {"header", "fragment", "names", "plain", "adapters", "adapters/*", "ingest", "spec"},
 	"plain":       {"header", "fragment", "names", "adapters", "ingest", "spec"},    // adapters/internal/plain, the adapter for plain JSON
 	"startover":   {"spec"},                                                         // internal/startover

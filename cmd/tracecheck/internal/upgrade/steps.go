@@ -115,6 +115,9 @@ var Steps = []freeze.Step{
 
 	// Every line of a single log is timed, as those of several are.
 	freeze.Drop("story/internal/record.journal", "latest"),
+	// An empty field of a command no longer counts. A hash cannot be converted, so a resumed check goes on hashing as it began.
+	{Type: "internal/ownlog/plain.contents", Do: func(n *freeze.Node) { n.Fields["keepsEmpty"] = freeze.Bool(true) }},
+	{Type: "internal/ownlog/recording.group", Do: copiesOfForms},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.

@@ -1,0 +1,214 @@
+package recording_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/dev/corpus"
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+var (
+	lawSeed   = flag.Uint64("law-seed", 1, "the seed of TestLaws")
+	lawRounds = flag.Int("law-rounds", 0, "in how many ways TestLaws writes each run; by default 100, or 6 with -short")
+	lawKeep   = flag.String("law-keep", "", "the folder in which TestLaws keeps each recording that breaks a law")
+)
+
+// TestLaws writes legal and faulty runs in other ways, which it composes at random from those in rewrites_test.go. A recording that
+// shows the same must get the same verdict. One that shows less must not accuse a legal run.
+func TestLaws(t *testing.T) {
+	rounds := *lawRounds
+	if rounds == 0 {
+		rounds = map[bool]int{true: 6, false: 100}[testing.Short()]
+	}
+	for _, path := range runsForLaws(t) {
+		t.Run(strings.TrimSuffix(filepath.Base(path), ".ndjson.gz"), func(t *testing.T) {
+			text := readLines(t, path)
+			want := newRun(t, text, nil).answer(t, t.TempDir())
+			for round := range rounds {
+				r := newRun(t, text, rand.New(rand.NewPCG(*lawSeed+adapters.Hash(t.Name()), uint64(round))))
+				showsLess := round%3 == 2
+				ways := r.compose(showsLess)
+				folder := t.TempDir()
+				got := r.answer(t, folder)
+				if !assert.True(t, want.allows(got, showsLess), "round %d, %s: %v became %v\n%.600s", round, ways, want.verdicts, got.verdicts, got.text) {
+					keep(t, folder, round)
+				}
+			}
+		})
+	}
+}
+
+func runsForLaws(t *testing.T) (paths []string) {
+	patterns := []string{"testdata/libraries/*.gz", "testdata/calls/*.gz"}
+	for _, folder := range []string{"libraries", "suites", "students"} {
+		patterns = append(patterns, corpus.Path("traces/"+folder+"/*.ndjson.gz"))
+	}
+	for _, pattern := range patterns {
+		found, _ := filepath.Glob(pattern)
+		paths = append(paths, found...)
+	}
+	require.NotEmpty(t, paths)
+	return paths
+}
+
+// readLines returns the first lines of a recording. The beginning of a run is a run too.
+func readLines(t *testing.T, path string) (lines [][]byte) {
+	const most = 600
+	src, err := ingest.Open(path, 0)
+	require.NoError(t, err)
+	defer src.Close()
+	for rec := new(ingest.Record); len(lines) < most && src.Next(rec); {
+		lines = append(lines, bytes.Clone(rec.Data))
+	}
+	return lines
+}
+
+func keep(t *testing.T, folder string, round int) {
+	if *lawKeep != "" {
+		require.NoError(t, os.CopyFS(filepath.Join(*lawKeep, fmt.Sprint(filepath.Base(t.Name()), "-", round)), os.DirFS(folder)))
+	}
+}
+
+// answer is what the laws compare.
+type answer struct {
+	verdicts []replay.Verdict // of each trace
+	broken   []string         // the rules of the violations, in their order
+	text     string
+}
+
+// allows reports whether another recording of the same run may get an answer.
+func (a answer) allows(other answer, showsLess bool) bool {
+	switch {
+	case showsLess:
+		return a.verdicts[0] != replay.Conforms || other.broken == nil
+	case a.broken != nil && !slices.Contains(other.broken, a.broken[0]):
+		return false
+	}
+	return slices.Equal(a.verdicts, other.verdicts)
+}
+
+// run is a recording that is being rewritten.
+type run struct {
+	*rand.Rand
+	header state
+	lines  []state
+
+	// How it is written down.
+	options       check.Options
+	spell         func(key string) string
+	shufflesKeys  bool
+	space, ending string
+	preamble      string                // what stands before each header
+	fileOf        func(line int) string // nil for one file
+	repeatsHeader bool                  // in each rotated piece
+}
+
+func newRun(t *testing.T, text [][]byte, random *rand.Rand) *run {
+	r := &run{Rand: random, ending: "\n", spell: func(key string) string { return key }}
+	for _, line := range text {
+		var s state
+		d := json.NewDecoder(bytes.NewReader(line))
+		d.UseNumber()
+		require.NoError(t, d.Decode(&s))
+		r.lines = append(r.lines, s)
+	}
+	r.header, r.lines = r.lines[0], r.lines[1:]
+	return r
+}
+
+// compose applies a few rewrites, and returns their names. With showsLess, one of them loses evidence.
+func (r *run) compose(showsLess bool) (names []string) {
+	lossy := slices.DeleteFunc(slices.Clone(rewrites), func(w rewriting) bool { return !w.showsLess })
+	loss := lossy[r.IntN(len(lossy))].name
+	for _, w := range rewrites {
+		isChosen := showsLess && w.name == loss || !w.showsLess && r.IntN(6) == 0
+		if isChosen && (w.applies == nil || w.applies(r)) {
+			w.change(r)
+			names = append(names, "<"+w.name+">")
+		}
+	}
+	return names
+}
+
+// answer writes the run into a folder, and checks that.
+func (r *run) answer(t *testing.T, folder string) (a answer) {
+	var paths []string
+	for name, text := range r.files() {
+		paths = append(paths, filepath.Join(folder, name))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, name), text, 0o600))
+	}
+	slices.Sort(paths)
+	reports, err := check.All(t.Context(), check.Paths(paths), r.options)
+	require.NoError(t, err)
+	for _, report := range reports {
+		a.verdicts, a.text = append(a.verdicts, report.Summary.Verdict), a.text+describe(report)+"\n"
+		for _, f := range report.Findings {
+			if !f.Open && !f.Rule.Quality() {
+				a.broken = append(a.broken, f.Rule.ID)
+			}
+		}
+	}
+	return a
+}
+
+func (r *run) files() map[string][]byte {
+	files, begun := map[string][]byte{}, map[string]bool{}
+	for i, line := range r.lines {
+		name := "trace.ndjson"
+		if r.fileOf != nil {
+			name = r.fileOf(i)
+		}
+		log := ingest.PieceOf(name).Log
+		if needsHeader := !begun[log] || r.repeatsHeader && files[name] == nil; needsHeader && r.header != nil {
+			files[name] = append(r.encode([]byte(r.preamble), r.header), r.ending...)
+		}
+		files[name], begun[log] = append(r.encode(files[name], line), r.ending...), true
+	}
+	return files
+}
+
+func (r *run) encode(text []byte, value any) []byte {
+	separate := func(i int) {
+		if i > 0 {
+			text = append(text, ","+r.space...)
+		}
+	}
+	switch value := value.(type) {
+	case state:
+		keys := slices.Sorted(maps.Keys(value))
+		if r.shufflesKeys {
+			r.Shuffle(len(keys), func(i, j int) { keys[i], keys[j] = keys[j], keys[i] })
+		}
+		text = append(text, '{')
+		for i, key := range keys {
+			separate(i)
+			text = r.encode(append(text, `"`+r.spell(key)+`":`+r.space...), value[key])
+		}
+		return append(text, '}')
+	case []any:
+		text = append(text, '[')
+		for i, item := range value {
+			separate(i)
+			text = r.encode(text, item)
+		}
+		return append(text, ']')
+	}
+	plain, _ := json.Marshal(value)
+	return append(text, plain...)
+}

@@ -1,0 +1,61 @@
+package recording
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A restart has a line of its own, or a label on the first state after it. That is the only label which means anything.
+
+// wordsOfStarts are parts of the names that may stand for a restart. Looking up any other label would only cost time.
+var wordsOfStarts = []string{"start", "boot", "init", "load", "begin"}
+
+// isMarkedAsRestart reports whether a state has "event":"restart", or another sure name for that.
+func (r *stateReader) isMarkedAsRestart() bool {
+	for _, label := range r.labels {
+		if label == "" {
+			continue
+		}
+		// A leader's "start" is that of a command, and a candidate's that of an election.
+		if strings.EqualFold(label, "restart") || r.role == spec.Follower && r.namesRestart(label) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *reader) namesRestart(label string) bool {
+	is, isKnown := r.restartLabels[label]
+	if isKnown {
+		return is
+	}
+	lower := strings.ToLower(label)
+	if slices.ContainsFunc(wordsOfStarts, func(word string) bool { return strings.Contains(lower, word) }) {
+		e := names.EventOf(label)
+		is = e.Step == names.Restart && e.Certainty != names.Likely
+	}
+	if len(r.restartLabels)%maxCached == 0 {
+		r.restartLabels = make(map[string]bool)
+	}
+	r.restartLabels[strings.Clone(label)] = is
+	return is
+}
+
+// askAboutRestart reports whether a line of no known shape seems to be a misspelt restart, and asks about it.
+func (r *reader) askAboutRestart(object gjson.Result) bool {
+	r.mistakes.Reset()
+	for name, v := range object.ForEach {
+		if isTypo(names.Simple(name.Str), "restart") && r.group.Find(v.String()) != spec.Nil {
+			r.mistakes.UnknownKey("", name.Str, "", []string{"restart"})
+		}
+	}
+	return len(r.mistakes.List) > 0
+}
+
+var repeatedRestart = adapters.Outcome{Verdict: adapters.Ignored, Why: "repeated line"}

@@ -1,0 +1,84 @@
+package roster
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A recording in our own format may be rotated. Its pieces mix several servers and need no times, and only the first may have the
+// header. So they are joined before the signs of ordinary logs are asked.
+
+// opening is how far a run has come at the first step of a file.
+type opening struct {
+	hasHeader bool
+	position  []uint64 // the term, the end of the log and the commit index; nil before the first step
+}
+
+func (o *opening) see(a *spec.Action) {
+	if o.position == nil && (a.After.Has&spec.HasTerm != 0 || a.Message.Term > 0) {
+		o.position = []uint64{max(a.After.CurrentTerm, a.Message.Term), a.After.LastIndex, a.After.CommitIndex}
+	}
+}
+
+// joinRecordings joins the rotated pieces of each recording.
+func joinRecordings(servers []*Server) []*Server {
+	for _, pieces := range rotatedSets(servers, inOrderOfRun) {
+		run := pieces[0]
+		for _, next := range pieces[1:] {
+			if !run.isRecording() || !run.goesOnIn(next) {
+				run = next
+				continue
+			}
+			next.Logs[0].continues = true
+			run.take(next)
+		}
+	}
+	return remaining(servers)
+}
+
+// inOrderOfRun turns round the numbered pieces if the run begins in that with the lowest number. A date on a line may be a
+// command's, so it decides nothing.
+func inOrderOfRun(pieces []*Server) bool {
+	older := pieces
+	if newest := ingest.PieceOf(pieces[len(pieces)-1].path()); newest.Current() {
+		older = pieces[:len(pieces)-1]
+	}
+	last := older[len(older)-1]
+	if last.isRecording() && last.goesOnIn(older[0]) {
+		slices.Reverse(older)
+	}
+	return true
+}
+
+// isRecording reports whether the first log has a header, or the voters that stand for one.
+func (s *Server) isRecording() bool {
+	first := s.Logs[0]
+	return first.opening.hasHeader || first.Voters != nil && !decode.TraitsOf(s.Adapter()).Ordinary
+}
+
+// goesOnIn reports whether the file with the next name is a piece of the same recording.
+func (s *Server) goesOnIn(next *Server) bool {
+	first, later := s.Logs[0].opening, next.Logs[0].opening
+	switch {
+	case s.given != next.given, statedApart(s, next):
+		return false
+	case first.hasHeader && !later.hasHeader: // another run or another process would have written its own
+		return true
+	}
+	piece := ingest.PieceOf(next.path())
+	mayBeOtherServer := !piece.Current() && !s.sum.Mixed() && !shares(s.ownNames(), next.ownNames()) // node.2 and node.1
+	return !mayBeOtherServer && slices.Compare(later.position, first.position) > 0
+}
+
+// guessOfPieces returns the guess on which the findings of a recording rest if a piece in its middle is missing.
+func (s *Server) guessOfPieces(all []*Log) assume.List {
+	piece := s.missingPiece(all)
+	if piece == "" || !s.isRecording() {
+		return nil
+	}
+	return assume.List{{Kind: assume.InOrder, Text: "each piece goes on where the one before it ends", Unless: "the lines of " + piece + " explain it"}}
+}
