@@ -25,11 +25,9 @@ func (s *spine) follows(m *spec.Book, t spec.Tip) bool {
 	return t.Run == s.tip.Run && m.Lineage.Covers(t.Run, min(s.tip.Index, t.Index))
 }
 
-// grow moves the spine's end to t if that is further, or settles its term.
+// grow moves the spine's end to t if that is further. The term of t must be known.
 func (s *spine) grow(t spec.Tip, by spec.ID, ref spec.Ref) {
-	goesFurther := t.Index > s.tip.Index && t.Run != 0
-	settlesTerm := t.Index == s.tip.Index && s.tip.Run == 0
-	if goesFurther || settlesTerm {
+	if t.Index > s.tip.Index {
 		s.tip, s.server, s.ref = t, by, ref
 	}
 }
