@@ -25,7 +25,8 @@
 //	profile=(raft-tla)   raft.tla to the letter; otherwise a candidate votes for itself at
 //	                     once. Also self-ack, config-on-apply, unchecked-configs, signed,
 //	                     bootstrap, commands-only, asks-first, term-first, former-config, announced,
-//	                     votes-unsent, request-term, whole-requests, sends-late, bare-heartbeats
+//	                     votes-unsent, request-term, whole-requests, sends-late, bare-heartbeats,
+//	                     commit-may-fall, past-request
 //	hides=(receives) shows=(persist)   what the log shows: by default all but persist
 //
 // A line is one step of one server:
@@ -33,7 +34,7 @@
 //	2 becomes-candidate term=2              also becomes-leader, becomes-follower,
 //	                                        becomes-pre-candidate, restarts, stops
 //	2 shows log=5@1 commit=3                values; was-term=1 is one from before the step
-//	2 appends 6@2 7@2:x                     entries, x stands for what the second holds; :noop is no command
+//	2 appends 6@2 7@2:x                     entries, x stands for what the second holds; :noop and :signature are no commands
 //	2 writes 6..9@2                         entries are written to its log
 //	2 proposes 6@2={1,2,3,4}                a configuration entry
 //	2 commits 6, applies 6@2, reads, tells-client 6@2, takes-snapshot 6@2,
@@ -49,11 +50,34 @@
 //	  (last=5@1), snapshot-response, timeout-now
 //	3 -> 2 grants term=2 | vote=2           values of the server behind the bar
 //
-// Any line may be persisting, durable, hands-out, restarted or own-lines-lost; `gap` alone
+// Any line may be persisting, durable, hands-out, restarted, tentative, unplaced, undated or own-lines-lost; `gap` alone
 // says that lines of all servers were lost. Four words stand for many lines:
 //
 //	4 starts term=3 log=1..9@2,10@3 commit=9   a restart that reads this back
 //	1 wins term=2 from=2,3                  the whole election, with these votes
 //	1 replicates 4@2 to=2,3 [commit=3]      append, send, store, answer, receive
 //	1 stores 4@2 from=2                     a request of 2 with these entries
+//
+// # Cases
+//
+// The command case is a whole trace that pins one condition; the comment above it says why its answer is right. Package replay has
+// cases too. The answer lists only the lines that break a rule. A case takes reading, the arguments of given, and these:
+//
+//	ask=V03              a further answer; see [Machine]
+//	trace=actions        a user's own recording in the native format. Also events, rows, states
+//	                     and calls, whose voters have no line for their start
+//	whole-run, complete  what the user has declared
+//	separate-files       each server has its own file
+//	killed-run-on        an instance that a test has killed may still write lines
+//	shared-logger        no line names its cluster
+//	follows=(writes) denies=(restarts)   the conventions of events, rows and states
+//
+// These lines are for such recordings:
+//
+//	2 has role=leader log=4@2 4@2           a whole state, and its new entries. Other values are as in its
+//	                                        last state; stored-log=3@1 is a value on its disk
+//	2 comes-back log=3@1                    its first state after a restart
+//	1 calls 2 request-vote term=2 last=0 / grants term=2   an RPC
+//	2 shows observer                        it becomes an observer
+//	2 shows term=3 seq=7 guessed            line 7 of server 2, whose meaning is a guess
 package ruletest

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -13,6 +14,7 @@ var facts = map[string]spec.Facts{
 	"receives": spec.ShowsReceives, "sends": spec.ShowsSends, "persist": spec.ShowsPersist, "snapshots": spec.ShowsSnapshots,
 	"pre-votes": spec.ShowsPreVote, "votes": spec.ShowsVote, "roles": spec.ShowsRole,
 	"restarts": spec.ShowsRestart, "config": spec.ShowsConfig, "config-log": spec.ShowsConfigLog,
+	"terms": spec.ShowsTerm, "applies": spec.ShowsApply,
 	"replication": spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit,
 }
 
@@ -35,6 +37,8 @@ var profiles = map[string]func(p *spec.Profile){
 	"votes-unsent":      func(p *spec.Profile) { p.VoteAnswersUnsent = true },
 	"whole-requests":    func(p *spec.Profile) { p.WholeRequests = true },
 	"sends-late":        func(p *spec.Profile) { p.SendsAfterStepDown = true },
+	"commit-may-fall":   func(p *spec.Profile) { p.CommitMayFall = true },
+	"past-request":      func(p *spec.Profile) { p.CommitsPastRequest = true },
 	"request-term":      func(p *spec.Profile) { p.ReplyInRequestTerm = true },
 }
 
@@ -42,9 +46,26 @@ var profiles = map[string]func(p *spec.Profile){
 func (c *conversation) setUp(args []datadriven.CmdArg) error {
 	profile, shows := spec.Profile{SelfVoteOnTimeout: true}, ^spec.Facts(0)&^spec.ShowsPersist
 	var voters []string
-	midway := false
+	var stated conventions.Value
+	midway, kind := false, ""
+	c.group, c.states = c.groups.Get("", profile, shows), map[string][]string{}
 	for _, arg := range args {
+		if declare := declarations[arg.Key]; declare != nil {
+			declare(c.group)
+			continue
+		}
 		switch arg.Key {
+		case "ask": // see [Case]
+		case "reading":
+			if c.reading = readings[strings.Join(arg.Vals, "")]; c.reading == spec.NothingMissing {
+				return fmt.Errorf("there is no reading %s", arg.Vals)
+			}
+		case "trace":
+			kind = strings.Join(arg.Vals, "")
+		case "follows", "denies":
+			if err := stateConventions(&stated, arg); err != nil {
+				return err
+			}
 		case "voters":
 			voters = arg.Vals
 		case "midway":
@@ -74,8 +95,7 @@ func (c *conversation) setUp(args []datadriven.CmdArg) error {
 			c.defaults = append(c.defaults, arg.Key+"="+strings.Join(arg.Vals, ","))
 		}
 	}
-	c.group = c.groups.Get("", profile, shows)
-	c.m = spec.Open(c.group, c.reading)
+	c.group.Profile, c.group.Shows = profile, shows
 	for _, v := range voters {
 		c.server(v)
 	}
@@ -83,10 +103,17 @@ func (c *conversation) setUp(args []datadriven.CmdArg) error {
 		c.voters = "{" + strings.Join(voters, ",") + "}"
 		c.defaults = append(c.defaults, "config="+c.voters)
 	}
+	if err := c.recordAs(kind, stated); err != nil {
+		return err
+	}
+	c.m = spec.Open(c.group, c.reading)
+	if c.subject != nil {
+		c.subject.Begin(c.groups, c.reading)
+	}
+	if showsStarts := kind == "" || kind == "actions"; midway || !showsStarts {
+		return nil
+	}
 	for _, v := range voters {
-		if midway {
-			break
-		}
 		if err := c.starts(v, nil); err != nil {
 			return err
 		}
@@ -105,7 +132,7 @@ func (c *conversation) server(name string) spec.ID {
 func (c *conversation) line(text string) error {
 	words := strings.Fields(text)
 	if text == "gap" {
-		c.m.Lose()
+		c.gap()
 		return nil
 	}
 	if len(words) < 2 {
@@ -115,6 +142,12 @@ func (c *conversation) line(text string) error {
 	switch verb {
 	case "starts":
 		return c.starts(who, rest)
+	case "has":
+		return c.state(text, who, spec.Observe, rest)
+	case "comes-back":
+		return c.state(text, who, spec.Restart, append([]string{"role=follower", "commit=0"}, rest...))
+	case "calls":
+		return c.call(text, who, rest)
 	case "wins":
 		return c.wins(who, rest)
 	case "replicates":
@@ -137,6 +170,14 @@ func (c *conversation) line(text string) error {
 	}
 	c.step(a, text)
 	return nil
+}
+
+func (c *conversation) gap() {
+	if c.subject != nil {
+		c.subject.Gap()
+	} else {
+		c.m.Lose()
+	}
 }
 
 func (c *conversation) one(text, who string, kind spec.Kind, msg message, peer string, words []string) error {

@@ -1,6 +1,7 @@
 package ruletest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,6 +32,9 @@ type Player struct {
 // Do answers one block.
 func (p *Player) Do(t *testing.T, td *datadriven.TestData) string {
 	t.Helper()
+	if td.Cmd == "case" {
+		return Case(t, td, &Machine{})
+	}
 	if p.Broken == nil {
 		p.Broken, p.Allowed = make(map[string]bool), make(map[string]bool)
 	}
@@ -123,6 +127,9 @@ type conversation struct {
 	m      *spec.Book
 	watch  Watch
 
+	subject Subject             // takes the lines of a case; otherwise nil
+	states  map[string][]string // by server: the values of its states so far
+
 	reading    spec.Reading
 	rules      []string // the rules that the block is about
 	facts, why bool
@@ -167,6 +174,10 @@ func (c *conversation) tally(t *testing.T, id string) spec.Tally {
 func (c *conversation) step(a spec.Action, text string) {
 	c.texts = append(c.texts, text)
 	a.Ref = spec.Ref(len(c.texts))
+	if c.subject != nil {
+		c.m = cmp.Or(c.subject.Step(&a, text), c.m)
+		return
+	}
 	before := c.fields(a.Server)
 	c.m.Step(&a)
 	var comes strings.Builder

@@ -1,11 +1,13 @@
 package ruletest
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"strconv"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -40,7 +42,7 @@ var messages = map[string]message{
 
 var flags = map[string]spec.ActionFlags{
 	"persisting": spec.Persisting, "durable": spec.Durable, "hands-out": spec.HandsOut, "restarted": spec.Restarted,
-	"own-lines-lost": spec.OwnLinesLost,
+	"own-lines-lost": spec.OwnLinesLost, "tentative": spec.Tentative, "unplaced": spec.Unplaced, "undated": spec.Undated,
 }
 
 var roles = map[string]spec.Role{
@@ -69,6 +71,12 @@ func (c *conversation) action(who string, kind spec.Kind, msg message, peer stri
 		switch {
 		case w == "|":
 			inMessage = false
+		case w == "guessed":
+			a.Guesses = []conventions.Guess{{Text: "the event is that step", Section: "events", Name: "event", Yes: kind.String(), No: "ignore"}}
+		case w == "observer":
+			a.Suffrage = spec.BecomesObserver
+		case key == "seq":
+			a.Seq, err = strconv.ParseUint(value, 10, 64)
 		case isFlag:
 			a.Flags |= flag
 		case w[0] >= '0' && w[0] <= '9' && kind == spec.TransferLeadership:
@@ -81,6 +89,9 @@ func (c *conversation) action(who string, kind spec.Kind, msg message, peer stri
 			a.Hash, a.HasHash = hash(value), true
 		case valued && strings.HasPrefix(key, "was-"):
 			err = c.claim(&a.Before, key[4:], value)
+		case strings.HasPrefix(key, "stored-"):
+			a.Stored = cmp.Or(a.Stored, &spec.State{})
+			err = c.claim(a.Stored, strings.TrimPrefix(key, "stored-"), value)
 		case valued:
 			err = c.claim(&a.After, key, value)
 		default:
@@ -138,8 +149,11 @@ func (c *conversation) entries(a *spec.Action, w string) error {
 		if hashed {
 			e.HasHash, e.Hash = true, hash(content)
 		}
-		if content == "noop" {
+		switch content {
+		case "noop":
 			e.Kind = spec.NoOp
+		case "signature":
+			e.Kind = spec.Signature
 		}
 		if configured {
 			e.Kind, e.Config = spec.Configuration, c.config(config)
@@ -201,9 +215,9 @@ func (c *conversation) claim(s *spec.State, key, value string) error {
 	case "term":
 		s.Has, s.CurrentTerm = s.Has|spec.HasTerm, n
 	case "log":
-		s.Has, s.LastIndex = s.Has|spec.HasLastIndex, n
+		s.Has, s.LastIndex, s.LastTerm = s.Has&^spec.HasLastTerm|spec.HasLastIndex, n, term
 		if term != 0 {
-			s.Has, s.LastTerm = s.Has|spec.HasLastTerm, term
+			s.Has |= spec.HasLastTerm
 		}
 	case "commit":
 		s.Has, s.CommitIndex = s.Has|spec.HasCommit, n
@@ -237,7 +251,7 @@ func (c *conversation) field(m *spec.Message, key, value string) error {
 		m.Has, m.Term = m.Has|spec.MsgTerm, n
 	case "last", "prev", "at":
 		m.Has, m.LogIndex, m.LogTerm = m.Has|spec.MsgLogIndex, n, term
-		if term != 0 || n == 0 {
+		if strings.Contains(value, "@") || n == 0 {
 			m.Has |= spec.MsgLogTerm
 		}
 	case "count":
