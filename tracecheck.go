@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"maps"
 	"slices"
 	"strings"
@@ -37,7 +38,7 @@ type Options struct {
 	// Voters names those with which the cluster starts, as --voters does: "n1,n2,n3". It is no slice, so that options can be compared.
 	Voters string
 
-	Spec   string // the path of a specification in TLA+, to check against in place of Raft
+	Spec   string // the path of a specification in TLA+, to check against in place of Raft; or "raft" or "kraft", as with --spec
 	Config string // the path of its configuration for TLC; the one beside it if empty
 }
 
@@ -94,6 +95,14 @@ func (o Options) resolve() (check.Options, error) {
 	}
 	if o.Spec == "" {
 		return check.NewOptions(o.Adapter, o.Mapping, o.Complete)
+	}
+	if file, err := os.Stat(o.Spec); o.Spec == "raft" && (err != nil || file.IsDir()) {
+		if o.Config != "" {
+			return check.Options{}, errors.New(`the specification "raft" takes its constants from the trace, and has no configuration`)
+		}
+		how, err := check.NewOptions(o.Adapter, o.Mapping, o.Complete)
+		how.Module = true
+		return how, err
 	}
 	how, err := check.NewOptions(o.Adapter, "", o.Complete)
 	if err != nil {

@@ -104,6 +104,15 @@ func TestSpecification(t *testing.T) {
 	require.Equal(t, tracecheck.Line{File: "locks", Number: 4}, report.Findings()[0].At)
 }
 
+func TestBuiltInSpecification(t *testing.T) {
+	paths := []string{"samples/json/term-lost/trace.ndjson"}
+	report, err := tracecheck.CheckFiles(paths, tracecheck.Options{Spec: "raft"})
+	require.NoError(t, err)
+	require.ErrorContains(t, report.Err(), `the guard "P02 keeps its term"`)
+	_, err = tracecheck.CheckFiles(paths, tracecheck.Options{Spec: "raft", Config: "Raft.cfg"})
+	require.ErrorContains(t, err, "has no configuration")
+}
+
 // TestServers: logs whose lines name nobody are one cluster, if the test names their servers.
 func TestServers(t *testing.T) {
 	logs := map[string]string{}

@@ -7,21 +7,45 @@ import (
 
 	"github.com/tracecheck/tracecheck/replay/internal/corecheck"
 	"github.com/tracecheck/tracecheck/replay/internal/module"
+	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/own"
 )
 
-// This file asks a TLA+ module for a second opinion.
+// This file asks a TLA+ module.
 //
 // With [Options.Module], a module judges each line beside the machine: Core.tla for a recording of states, and otherwise Raft.tla.
 // A trace conforms only if both accept it. A line that only the module refuses is no violation: one of the two is wrong, and the
 // trace cannot say which.
+//
+// With [Options.SecondOpinion], Core.tla gets the same states, but what it says only goes into the summary.
+
+// ModuleCache keeps Core.tla compiled. Only one Checker may use it at a time.
+type ModuleCache struct{ engines corecheck.Engines }
+
+// moduleChecks is what the modules of all groups share.
+type moduleChecks struct {
+	budget  corecheck.Budget // of a second opinion
+	refused []spec.Ref
+}
 
 // coreTrial is the part of a trial for Core.tla.
 type coreTrial struct {
 	*corecheck.Follower        // nil unless that module is asked
 	unaccused           uint64 // how many states came before the machine's first finding
 	calls               uint64 // how many of the group's actions are calls, which are no steps of the core
+}
+
+// reply tells the module of a vote or an acknowledgement among the calls.
+func (t *coreTrial) reply(r *msgcheck.Agreement) {
+	if t.Follower != nil {
+		t.Reply(corecheck.Reply{From: r.From, To: r.To, Term: r.Term, IsVote: r.IsVote, Match: r.Match})
+	}
+}
+
+// isWholeRunOfStates reports whether Core.tla can have an opinion. It has none on events with states among them.
+func (t *trial) isWholeRunOfStates() bool {
+	return t.group.OfStates && t.group.WholeRun && !t.group.Recorded
 }
 
 // askModule shows a line to the module, after the machine has judged it.
@@ -46,7 +70,11 @@ func (c *Checker) askModule(t *trial, a *spec.Action) {
 // askCore is [Checker.askModule] for a state.
 func (c *Checker) askCore(t *trial, a *spec.Action) {
 	if t.core.Follower == nil {
-		t.core.Follower = corecheck.New(t.group)
+		c.options.ModuleCache = cmp.Or(c.options.ModuleCache, new(ModuleCache))
+		t.core.Follower = corecheck.New(t.group, &c.options.ModuleCache.engines)
+		if !c.options.Module {
+			t.core.Budget, c.modules.budget.Limit = &c.modules.budget, c.options.SecondOpinion
+		}
 	}
 	if t.accused == aboutTrace {
 		t.core.unaccused++
@@ -61,6 +89,8 @@ func (c *Checker) askCore(t *trial, a *spec.Action) {
 func (c *Checker) refuseState(t *trial, b *spec.Breach) {
 	switch {
 	case b == nil:
+	case !c.options.Module:
+		c.modules.refused = append(c.modules.refused, b.Ref)
 	case t.core.Steps < t.core.unaccused:
 		c.refuse(t, b, aboutTrace)
 	default:
@@ -70,6 +100,7 @@ func (c *Checker) refuseState(t *trial, b *spec.Breach) {
 
 // refuse lists a step that a module does not allow. It is as certain as what the machine has found up to that line.
 func (c *Checker) refuse(t *trial, b *spec.Breach, accused strength) *Finding {
+	c.modules.refused = append(c.modules.refused, b.Ref)
 	b.Rule = own.Rules[0]
 	f := &Finding{Breach: *b, Term: t.first.State(b.Server).CurrentTerm, strength: accused}
 	if accused == aboutTrace {
@@ -83,13 +114,36 @@ func (c *Checker) refuse(t *trial, b *spec.Breach, accused strength) *Finding {
 }
 
 // noteModule adds to a summary what the modules have made of the groups.
-func noteModule(s *Summary, live []*trial) {
-	var allowed, calls uint64
-	var names []string
-	note := func(name string, steps uint64, doubt spec.Doubt) {
-		names, allowed = append(names, name), allowed+steps
+func (c *Checker) noteModule(s *Summary, live []*trial) {
+	m := sumModules(s, live)
+	switch {
+	case c.options.Module:
+		s.Module, m.Name = m, cmp.Or(m.Name, module.Name)
 		if s.Doubt.Ref == 0 {
-			s.Doubt.Ref, s.Doubt.Why = doubt.Ref, doubt.Why
+			s.Doubt.Ref, s.Doubt.Why = m.Stop.Ref, m.Stop.Why
+		}
+		for _, t := range live {
+			if t.core.Follower != nil {
+				s.noteUnproved(t.core.Assumed())
+			}
+		}
+	case c.opinion != nil:
+		m = &c.opinion.Module
+		s.Module, s.Doubt, m.Stop = m, c.opinion.Doubt, c.opinion.Doubt
+	case m.Name != "":
+		s.SecondOpinion = m
+	}
+	m.Refused = slices.Sorted(slices.Values(c.modules.refused))
+}
+
+// sumModules adds up the groups. The result has no name if no module was asked.
+func sumModules(s *Summary, live []*trial) *Module {
+	m, others := &Module{}, s.PassedOver // the actions that are accounted for, although no module allows them
+	var names []string
+	note := func(name string, steps uint64, stop spec.Doubt) {
+		names, m.Allowed = append(names, name), m.Allowed+steps
+		if stop.Ref != 0 && (m.Stop.Ref == 0 || stop.Ref < m.Stop.Ref) {
+			m.Stop = stop
 		}
 	}
 	for _, t := range live {
@@ -97,19 +151,23 @@ func noteModule(s *Summary, live []*trial) {
 			note(module.Name, t.module.Steps, t.module.Doubt)
 		}
 		if t.core.Follower != nil {
-			note(corecheck.Name, t.core.Steps, t.core.Doubt)
-			s.noteUnproved(t.core.Assumed())
-			calls += t.core.calls
+			note(corecheck.Name, t.core.Steps-t.core.Outside, t.core.Doubt)
+			m.Outside, others = cmp.Or(m.Outside, t.core.FirstOutside), others+t.core.calls+t.core.Outside
 		}
 	}
 	slices.Sort(names)
-	s.Module = &Module{Name: cmp.Or(strings.Join(slices.Compact(names), " or "), module.Name), Allowed: allowed}
-	s.Module.Unchecked = allowed == 0 || allowed+calls+s.PassedOver < s.Actions
+	m.Name = strings.Join(slices.Compact(names), " or ")
+	m.Unchecked = m.Allowed == 0 || m.Allowed+others < s.Actions
+	return m
 }
 
 // Module is what the specification that comes with tracecheck says of a trace.
 type Module struct {
 	Name      string // such as "Raft.tla"
 	Allowed   uint64 // how many steps it allows before the first that it refuses, or cannot follow
-	Unchecked bool   // it has not allowed all steps
+	Unchecked bool   // there are steps that it has neither allowed nor assumed
+
+	Refused []spec.Ref // the step that it refuses in each group that has one
+	Stop    spec.Doubt // the first step that it cannot follow, and why; zero if there is none
+	Outside spec.Ref   // the first step that was assumed outside the core, and so is not allowed; 0 if there is none
 }

@@ -120,6 +120,7 @@ func (c *Checker) compareReplies(t *trial) {
 				reply.Type = spec.RequestVoteResponse
 			}
 			t.first.Step(&spec.Action{Kind: spec.Receive, Group: t.index, Server: r.To, Ref: r.Ref, Message: reply, Own: countedReply})
+			t.core.reply(&r)
 		}
 		t.replies.Reply(r, t.first.Book)
 		c.listReplies(t)

@@ -62,7 +62,8 @@ type Summary struct {
 	// user's specification take too long.
 	Doubt spec.Doubt
 
-	Module *Module // nil without [Options.Module]
+	Module        *Module // nil without [Options.Module]
+	SecondOpinion *Module // nil unless [Options.SecondOpinion] has found a run to judge. It changes no verdict
 
 	Hazards  []Hazard    // they change no verdict
 	Unproved assume.List `state:"-"` // what must be true, beside the rules, for the steps to be safe
@@ -179,11 +180,7 @@ func (c *Checker) Finish() *Summary {
 	}
 	c.settle(s)
 	c.noteRows(s)
-	if c.options.Module {
-		noteModule(s, live)
-	} else if c.opinion != nil {
-		s.Module, s.Doubt = &c.opinion.Module, c.opinion.Doubt
-	}
+	c.noteModule(s, live)
 	s.noteOmissions(mixed)
 	answered := verified > 0 && s.answersQuestion(live) || s.showsElectionInLogs(c.Logs)
 	s.Unanswered = !answered
@@ -201,6 +198,9 @@ func (s *Summary) noteOmissions(mixed bool) {
 	}
 	if names := s.Doubt.Unfinished; len(names) > 0 {
 		s.Left.Add(assume.Undecided, "not checked to the end: "+strings.Join(names, ", "))
+	}
+	if names := s.Doubt.Undecided; len(names) > 0 {
+		s.Left.Add(assume.Undecided, "not evaluated after every step: "+strings.Join(names, ", "))
 	}
 	if s.Module != nil && s.Module.Unchecked {
 		s.Left.Add(assume.Undecided, "some steps were not checked against "+s.Module.Name)

@@ -38,7 +38,7 @@ func (r *Report) ofModule() string {
 	refusal := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.Rule == own.Rules[0] })
 	switch {
 	case m == nil:
-		return ""
+		return r.agreementOfCore()
 	case refusal >= 0 && r.Findings[refusal].Unless != "":
 		return fmt.Sprintf("; %s and the built-in machine disagree about %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case refusal >= 0:
@@ -49,6 +49,8 @@ func (r *Report) ofModule() string {
 		return fmt.Sprintf("; not checked against %s, which needs a trace that shows the state of each server", m.Name)
 	case m.Unchecked:
 		return fmt.Sprintf("; only %s of %s were checked against %s", prose.Thousands(m.Allowed), prose.Plural(s.Actions, "step"), m.Name)
+	case m.Outside != 0:
+		return "; " + m.Name + " " + r.outsideCore(m)
 	case s.Violations > 0:
 		return fmt.Sprintf("; %s allows all steps, so it and the built-in machine disagree", m.Name)
 	}
@@ -228,7 +230,7 @@ func specHeadline(r *Report) string {
 			text = "no line is a step of " + r.Against
 		} else if r.FewSteps() {
 			text = fmt.Sprintf("only %d of %d steps could be checked against %s", r.Lines.Checked, r.Lines.Checked+r.Lines.Unrecognised, r.Against)
-		} else if len(s.Doubt.Unfinished) > 0 && s.Doubt.Ref == 0 && s.Open == 0 {
+		} else if len(s.Doubt.Unfinished)+len(s.Doubt.Undecided) > 0 && s.Doubt.Ref == 0 && s.Open == 0 {
 			text = fmt.Sprintf("nothing that %s forbids was seen", r.Against)
 		}
 	}
@@ -236,6 +238,9 @@ func specHeadline(r *Report) string {
 		text += "; not checked to the end: " + names
 	} else if names != "" {
 		text += "; takes too long, and was not checked to the end: " + names + "; make that cheaper, or leave it out of the configuration"
+	}
+	if names := strings.Join(s.Doubt.Undecided, ", "); names != "" && s.Verdict == replay.Inconclusive && s.Doubt.Ref == 0 {
+		text += "; could not be evaluated after every step: " + names
 	}
 	return text
 }

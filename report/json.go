@@ -56,6 +56,7 @@ type traceDocument struct {
 	Situations  map[string]uint64    `json:"situations,omitempty"` // the counts, by name
 	History     *History             `json:"history,omitempty"`
 
+	Module      *moduleDocument      `json:"module,omitempty"`
 	Stalls      []stallDocument      `json:"stalls,omitempty"`
 	Hazards     []hazardDocument     `json:"hazards,omitempty"`
 	Roster      *rosterDocument      `json:"roster,omitempty"`
@@ -220,7 +221,7 @@ func (r *Report) document() traceDocument {
 		Aspects: r.aspects(), Differences: r.differences(), History: r.History, Use: r.Use, Unexplained: r.unexplainedDocuments(),
 		Notes: slices.Concat(r.errorNotes(), s.Notes, r.nextAddition()), Roster: r.rosterDocument(), Assumptions: r.assumptionDocuments(), Omissions: r.omissionDocuments(),
 	}
-	d.Stalls = r.stallDocuments()
+	d.Stalls, d.Module = r.stallDocuments(), r.moduleDocument()
 	d.Hazards, d.Unseen = r.hazardDocuments(), s.Unseen.IDs()
 	if s.Situations != nil {
 		d.Situations = make(map[string]uint64)
@@ -320,12 +321,13 @@ func StreamEnd(out io.Writer, r *Report) error {
 		Data    *dataDocument    `json:"data,omitempty"`
 		Aspects []replay.Aspect  `json:"aspects,omitempty"`
 		Unseen  []string         `json:"unseen,omitzero"`
+		Module  *moduleDocument  `json:"module,omitempty"`
 		Stalls  []stallDocument  `json:"stalls,omitempty"`
 		Hazards []hazardDocument `json:"hazards,omitempty"`
 
 		Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
 		State       *stateDocument        `json:"state,omitempty"`
-	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects, d.Unseen, d.Stalls, d.Hazards, d.Unexplained, d.State})
+	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects, d.Unseen, d.Module, d.Stalls, d.Hazards, d.Unexplained, d.State})
 }
 
 func line(out io.Writer, v any) error {

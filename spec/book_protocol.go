@@ -42,6 +42,6 @@ type Doubt struct {
 	// Unfinished lists the invariants that took too long to check completely. If there is one, the trace does not conform.
 	Unfinished []string
 
-	// Undecided lists the invariants whose value was unknown after some step. They change no verdict.
+	// Undecided lists the invariants whose value was unknown after some step. They too prevent a pass.
 	Undecided []string
 }

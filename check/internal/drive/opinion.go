@@ -2,13 +2,16 @@ package drive
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/replay"
 )
 
 // A trace of Kafka's controllers can get a second opinion: besides the reference machine in Go, the TLA+ module KRaft.tla checks it.
 // The driver collects the steps in a [userspec.Opinion], and this file runs the module on them after the last line.
+// It also prepares the second opinion of Core.tla on a run of states, which package replay asks for.
 
 // graceOfModule is how long KRaft.tla may still judge after an interrupt, which is the usual end of a live trace.
 const graceOfModule = 10 * time.Second
@@ -28,4 +31,25 @@ func (d *Driver) takeOpinion() error {
 		return d.list(&ingest.Record{}, f)
 	}
 	return nil
+}
+
+// moduleCaches lets the traces of a folder share the compiled Core.tla.
+var moduleCaches = sync.Pool{New: func() any { return new(replay.ModuleCache) }}
+
+// borrowModuleCache gives the options a cache for one trace.
+func borrowModuleCache(o *Options) (release func()) {
+	cache := moduleCaches.Get().(*replay.ModuleCache)
+	o.ModuleCache = cache
+	return func() { moduleCaches.Put(cache) }
+}
+
+// budgetOfCore returns how many states and entries Core.tla judges without being asked, in a trace of so many bytes.
+func budgetOfCore(size int64, o *Options) uint64 {
+	switch {
+	case o.Live, o.DecodeOnly:
+		return 0
+	case size > 32e6: // it would seldom reach the end, and speed matters most here
+		return 500
+	}
+	return 20_000 // about half a second
 }

@@ -22,12 +22,13 @@ Second(l, action) == action
 Third(i, l, action) == action
 ====`
 
-const unpaged = "Prefixes <- AllPrefixes  TurnPage <- AddTerm  WithOffers <- Only  WithAcks <- Second  WithPromises <- Third  SteadyChanges <- Changes"
+const unpaged = `Prefixes <- AllPrefixes  TurnPage <- AddTerm  SteadyChanges <- Changes
+    WithRoom <- Only  WithOffers <- Only  WithAcks <- Second  WithPromises <- Third`
 
 // The pages give the same answers as the whole history, for real runs that end with a random state.
 func TestPagesAgainstWholeHistory(t *testing.T) {
 	for _, onApply := range []bool{false, true} {
-		compile(extending(wholeHistory), variant{onApply, unpaged}).release()
+		engines.compiled = append(engines.compiled, compile(extending(wholeHistory), variant{onApply, unpaged}))
 	}
 	paths, _ := filepath.Glob(libraries + "*-ok-*.gz")
 	random, rounds := rand.New(rand.NewPCG(1, 1)), 60
@@ -39,8 +40,8 @@ func TestPagesAgainstWholeHistory(t *testing.T) {
 		first, run := decode(readFile(t, path))
 		for round := range rounds {
 			edited := withRandomEnd(run, random)
-			ofPages, whole := New(first.group), New(first.group)
-			ofPages.Budget, whole.Budget, whole.variant.replacements = new(Budget), new(Budget), unpaged
+			ofPages, whole := New(first.group, engines), New(first.group, engines)
+			ofPages.Budget, whole.Budget, whole.variant.replacements = &Budget{Limit: 1e6}, &Budget{Limit: 1e6}, unpaged
 			want := answer(whole, edited)
 			require.Equal(t, want, answer(ofPages, edited), "%s, round %d", path, round)
 			outcomes[strings.Fields(want)[0]]++

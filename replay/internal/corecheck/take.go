@@ -14,8 +14,7 @@ func (f *Follower) take(s *state) *spec.Breach {
 		f.giveUp(s.ref, "it has reached its limit of work after allowing "+prose.Plural(f.Steps-f.Outside, "state")+", and the built-in machine went on alone")
 		return nil
 	}
-	e := borrow(f.variant, f.logs.tree)
-	defer e.release()
+	e := f.engines.of(f.variant, f.logs.tree)
 	f.admit(e)
 	assumed := f.variables[e.assumed]
 	disabled, err := f.run(e, s)
@@ -29,6 +28,8 @@ func (f *Follower) take(s *state) *spec.Breach {
 		f.count(s, f.variables[e.assumed] != assumed)
 	case f.logs.mayHideChange():
 		f.giveUp(s.ref, needsEntries)
+	case f.Budget != nil && f.group.Apart:
+		f.giveUp(s.ref, "it needs the states of all servers in one order")
 	case f.Budget != nil:
 		return &spec.Breach{Group: f.group.Index, Server: s.server, Ref: s.ref}
 	default:
