@@ -87,7 +87,9 @@ func (b *Batch) shortened(note string) string {
 
 func isOfDisk(f ingest.File) bool {
 	size, _ := f.Size()
-	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties" || disks.MayOwn(f.Path, size)
+	name := filepath.Base(f.Path)
+	isOfKafka := logdir.IsSegment(f.Path) || name == "meta.properties" || strings.Contains(name, "quorum-state")
+	return isOfKafka || disks.MayOwn(f.Path, size)
 }
 
 // isResourceFork reports whether a file is one that macOS adds to an archive for each real one.

@@ -17,7 +17,6 @@ import (
 func TestAnOfflinePartitionHasItsCause(t *testing.T) {
 	r := reportOnRecords(t, "cleared-elr.txt.gz")
 	require.Regexp(t, `single-1 has been offline since 2026-12-30 03:22:28 UTC \(offset 438\).* cleared at offset 550`, notesAbout(r, "offline"))
-	require.Contains(t, notesAbout(r, "next"), "--election-type unclean --topic single --partition 1")
 }
 
 func TestACopyNamesTheOffsetsThatItLacks(t *testing.T) {
@@ -27,7 +26,7 @@ func TestACopyNamesTheOffsetsThatItLacks(t *testing.T) {
 		Text:  "offsets 0 to 439 of the metadata log, which the leader has not sent",
 		Needs: "the directory __cluster_metadata-0 of a node that still has them",
 	})
-	require.Regexp(t, `2\. If any partition .* copy the data of broker 3, .*3\. Bring broker 3 back`, r.Health.Next().Text, "those offsets have three unclean elections")
+	require.Regexp(t, `Only the disks can tell.* copy the data directories of all nodes`, r.Health.Next().Text, "those offsets have three unclean elections")
 }
 
 func TestARunningBrokerIsFencedByRegisteringAgain(t *testing.T) {

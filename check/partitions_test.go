@@ -20,9 +20,9 @@ func jsonOf(t *testing.T, r *report.Report) gjson.Result {
 	return gjson.GetBytes(out.Bytes(), "traces.0")
 }
 
-// TestAStaleReplicaWaits: starting broker 3 before broker 2 has lost 30 acknowledged records of this cluster.
-func TestAStaleReplicaWaits(t *testing.T) {
-	require.Regexp(t, `^1\. Make sure that broker 4 runs.* 3\. Copy .* 4\. Bring broker 2 back.* 5\. .*only then bring broker 3 back.* Broker 3 must not start first: .*events-0.* unclean.leader.election.enable is true for topic events$`,
+// TestAnAddressPointsToTheDisks: starting broker 3 before broker 2 has lost 30 acknowledged records of this cluster.
+func TestAnAddressPointsToTheDisks(t *testing.T) {
+	require.Regexp(t, `^1\. Only the disks can tell.* For events-0, unclean.leader.election.enable is true.* the stale log of broker 3.* copy the data`,
 		reportOnRecords(t, "stale-replica").Health.Next().Text)
 }
 
@@ -33,11 +33,8 @@ func TestUnderReplicatedPartitionsDegradeTheCluster(t *testing.T) {
 	require.JSONEq(t, `[3, 0, 3, 0, 3, 2]`, jsonOf(t, r).Get("partitions.[total,offline,underReplicated,underMinIsr,brokers,fencedBrokers]").Raw)
 }
 
-func TestACleanElectionIsEnough(t *testing.T) {
-	next := notesAbout(reportOnRecords(t, "in-sync-without-leader"), "next")
-	require.Contains(t, next, "--election-type preferred --topic scratch --partition 1")
-	require.NotContains(t, next, "--election-type unclean")
-	require.NotContains(t, next, "Only an unclean election")
+func TestAReplicaInSyncIsNotElected(t *testing.T) {
+	require.Regexp(t, "scratch-1.* Kafka has elected no leader, although", notesAbout(reportOnRecords(t, "in-sync-without-leader"), "offline"))
 }
 
 func TestASecondBrokerTakesPartitionsOffline(t *testing.T) {
@@ -69,30 +66,28 @@ func TestAnOutageOfUnknownLengthIsTold(t *testing.T) {
 	require.NotContains(t, story.Raw, "42.2 s")
 }
 
-// TestTheLastNodeToStopStartsFirst: no record fences node 3. Starting 2 and 1 has lost 20 records of f-0.
-func TestTheLastNodeToStopStartsFirst(t *testing.T) {
-	require.Regexp(t, `Copy the data of brokers 1, 2 and 3.* process.roles=controller.* majority .* Bring broker 3 back.* Broker 2 must not start first`,
-		notesAbout(reportOnRecords(t, "combined-nodes.tar.xz"), "next"))
+// TestTheLastNodeToStopIsCopied: no record fences node 3. Starting 2 and 1 has lost 20 records of f-0.
+func TestTheLastNodeToStopIsCopied(t *testing.T) {
+	require.Regexp(t, `a start may truncate records.*f-0.* First copy .*combined-nodes.tar.xz/\S*3\. `, notesAbout(reportOnRecords(t, "combined-nodes.tar.xz"), "next"))
 }
 
-// TestALeaderWithAnEmptyDiskIsALoss: all 50 records are gone, although the election was clean.
-func TestALeaderWithAnEmptyDiskIsALoss(t *testing.T) {
+// TestALeaderWithANewDiskMayHaveLostRecords: all 50 are gone, but the metadata would be the same if they had been moved.
+func TestALeaderWithANewDiskMayHaveLostRecords(t *testing.T) {
 	r := reportOnRecords(t, "empty-disk.tar.xz")
-	require.Equal(t, "loss", jsonOf(t, r).Get("verdict").Str)
-	require.True(t, r.Summary.Account.LostCommitted())
-	require.Len(t, r.Losses(), 1)
-	require.Contains(t, r.Losses()[0].Message, "ledger-0 has lost what broker 2 had")
+	require.Empty(t, r.Losses())
+	require.Contains(t, jsonOf(t, r).Get("data.uncleanElections").Raw, "records of ledger-0 may be lost: broker 2")
 }
 
-// TestThePlanNamesTheLongestLog: the disk of broker 3 is gone. Broker 1 has 40 records of d-0, and broker 2 has 50.
-func TestThePlanNamesTheLongestLog(t *testing.T) {
-	require.Contains(t, notesAbout(reportOnRecords(t, "lost-disk.tar.xz"), "next"), "broker 2 has the longest log of b-0 and d-0")
+// TestAReplacedDiskHoldsNothing: broker 1 has 40 records of d-0, and broker 2 has 50.
+func TestAReplacedDiskHoldsNothing(t *testing.T) {
+	row := jsonOf(t, reportOnRecords(t, "lost-disk.tar.xz")).Get(`partitionsInDoubt.#(partitions.#(topic=="d"))`)
+	require.JSONEq(t, `[40, 50, 0]`, row.Get("replicas.#.endOffset").Raw)
 }
 
 // TestWithoutALeaderVotersArePresumed: node 4 was removed, so one returning node was enough.
 func TestWithoutALeaderVotersArePresumed(t *testing.T) {
 	h := reportOnRecords(t, "removed-controller.tar.xz").Health
 	require.Contains(t, h.Conclusion(), "1 of 4 presumed voters")
-	require.Regexp(t, `^1\. Start or restart no broker yet.* the data directories of all nodes`, h.Next().Text)
+	require.Regexp(t, `^1\. A start may truncate records.* the data directories of all nodes`, h.Next().Text)
 	require.NotContains(t, h.Next().Text, "Writes resume")
 }

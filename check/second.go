@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/judge"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -42,6 +43,9 @@ func takeIn(r, from *report.Report) verdict.Part {
 		return place(ref)
 	}
 	takeElections(r.Summary, from.Summary.Account)
+	if from.Census != nil || census.Rows(from.InDoubt) != nil {
+		r.Census, r.InDoubt = from.Census, from.InDoubt
+	}
 	part := partOf(from)
 	for i := range part.Notes {
 		if part.Notes[i].At != 0 {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/spec"
@@ -61,10 +60,7 @@ func (s *Summary) coverTopics(groups []*trial) {
 			s.Aspects = append(s.Aspects, a)
 		}
 	}
-	countsRecords := func(c Coverage) bool { return c.Rule.Topics.HasAny(ruletopic.Records) && c.Verified > 0 } // it is verified once for each
-	if at := slices.IndexFunc(s.Coverage, countsRecords); at >= 0 {
-		s.Cover(Aspect{Topic: "records", Checked: true, Text: "the replay of " + prose.Plural(s.Coverage[at].Verified, "metadata record")})
-	}
+	s.coverRecords(groups)
 	order := []string{TopicElections, TopicEntries, TopicData, TopicClients}
 	rank := func(a Aspect) uint { return uint(slices.Index(order, a.Topic)) } // other topics go last
 	slices.SortStableFunc(s.Aspects, func(a, b Aspect) int { return cmp.Compare(rank(a), rank(b)) })

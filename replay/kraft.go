@@ -1,8 +1,11 @@
 package replay
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -70,6 +73,28 @@ func (t *trial) coverOutdated(s *Summary) {
 		Text:  "the rules " + strings.Join(ids, ", ") + ", since the saved state is from an earlier release",
 		Needs: "a new check from the first record, with a new state",
 	})
+}
+
+// coverRecords says how many metadata records were replayed, and how many were only read.
+func (s *Summary) coverRecords(groups []*trial) {
+	at := slices.IndexFunc(s.Coverage, func(c Coverage) bool { return c.Rule.Topics.HasAny(ruletopic.Records) && c.Verified > 0 })
+	if at < 0 {
+		return
+	}
+	replayed := s.Coverage[at].Verified // that rule is verified once for each record
+	for _, t := range groups {
+		m, isKRaft := t.first.Protocol.(*kraft.Machine)
+		if !isKRaft {
+			continue
+		}
+		if n, needs := m.Unjudged(); n > 0 {
+			replayed -= min(replayed, n)
+			s.Cover(Aspect{Topic: "decisions", Text: "the controller's decisions in " + prose.Plural(n, "metadata record"), Needs: needs})
+		}
+	}
+	if replayed > 0 {
+		s.Cover(Aspect{Topic: "records", Checked: true, Text: "the replay of " + prose.Plural(replayed, "metadata record")})
+	}
 }
 
 // coverUnfetched lists the offsets that the copy of a running quorum lacks.

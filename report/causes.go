@@ -145,7 +145,7 @@ func (w *writer) lossCauses(losses []loss.Loss) {
 		if n := len(lists.GroupBy(alike, func(l loss.Loss) string { return l.Of })); n > 1 {
 			of = prose.Plural(n, "partition")
 		}
-		w.field(label, 100, fmt.Sprintf("%s of %s: %s", recordsLost(records), of, alike[0].Cause))
+		w.field(label, 100, fmt.Sprintf("%s of %s: %s", prose.Plural(records, "record"), of, alike[0].Cause))
 		label = ""
 	}
 }

@@ -29,7 +29,9 @@ func headline(r *Report) string {
 }
 
 // gravest returns the news that comes before any state and any verdict, or "".
-func (r *Report) gravest() string { return cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers()) }
+func (r *Report) gravest() string {
+	return cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers())
+}
 
 // ofModule adds what the built-in specification says, if it was asked.
 func (r *Report) ofModule() string {

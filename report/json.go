@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/replay"
@@ -48,6 +49,7 @@ type traceDocument struct {
 	Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
 	Quorum      *quorumDocument       `json:"quorum,omitempty"`
 	Partitions  *partitionsDocument   `json:"partitions,omitempty"`
+	InDoubt     []*census.Row         `json:"partitionsInDoubt,omitempty"`
 	State       *stateDocument        `json:"state,omitempty"`
 	Status      *states.Standing      `json:"status,omitempty"`
 	Story       *storyDocument        `json:"story,omitempty"`
@@ -216,7 +218,7 @@ func (r *Report) document() traceDocument {
 		Trace: r.Trace, Adapter: r.Adapter, How: r.How, Files: r.Files, Verdict: s.Verdict, Empty: r.Empty(), Partial: r.incomplete(),
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
-		Health:  r.Health.Word(), Quorum: r.quorumDocument(), Partitions: r.partitionsDocument(),
+		Health:  r.Health.Word(), Quorum: r.quorumDocument(), Partitions: r.partitionsDocument(), InDoubt: census.Rows(r.InDoubt),
 		Data: r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(), State: r.stateDocument(), Status: r.Status,
 		Aspects: r.aspects(), Differences: r.differences(), History: r.History, Use: r.Use, Unexplained: r.unexplainedDocuments(),
 		Notes: slices.Concat(r.errorNotes(), s.Notes, r.nextAddition()), Roster: r.rosterDocument(), Assumptions: r.assumptionDocuments(), Omissions: r.omissionDocuments(),

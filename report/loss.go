@@ -95,8 +95,6 @@ func lost(a *loss.Account) string {
 		are, how = "is", "not committed"
 	}
 	switch {
-	case slices.ContainsFunc(a.Losses, func(l loss.Loss) bool { return l.Records == 0 }):
-		return fmt.Sprintf("%s of %s are gone", recordsLost(0), prose.Plural(len(of), "partition"))
 	case committed == records:
 		return fmt.Sprintf("%s of %s %s gone", prose.Plural(records, "committed record"), prose.Plural(len(of), "partition"), are)
 	case doubtful > 0 && records == 1:
@@ -107,14 +105,6 @@ func lost(a *loss.Account) string {
 		how = prose.Thousands(committed) + " of them committed"
 	}
 	return fmt.Sprintf("%s of %s %s gone, %s", prose.Plural(records, "record"), prose.Plural(len(of), "partition"), are, how)
-}
-
-// recordsLost puts a [loss.Loss.Records] into words.
-func recordsLost(n uint64) string {
-	if n == 0 {
-		return "an unknown number of records"
-	}
-	return prose.Plural(n, "record")
 }
 
 // uncleanElections counts them for the headline: "3 unclean elections". It is empty if there are none, or if a loss is proved.
@@ -149,7 +139,7 @@ func dataOutcome(s *replay.Summary) string {
 	return "no loss shows in these lines; state-change.log would show every change of leader"
 }
 
-// data writes the "data" and "clients" rows of the summary. If a plan will be among the notes, their next step waits for that.
+// data writes the "data" and "clients" rows of the summary. If steps will be among the notes, their next step waits for that.
 func (w *writer) data(r *Report, showsNotes bool) {
 	a := r.Summary.Account
 	if a == nil {
@@ -167,7 +157,7 @@ func (w *writer) data(r *Report, showsNotes bool) {
 	if a.Clients != nil {
 		w.clients(a.Clients)
 	}
-	if !showsNotes || !slices.ContainsFunc(r.Summary.Notes, isPlan) {
+	if !showsNotes || !r.hasPartitionSteps() {
 		w.field("next", 100, r.rescue())
 	}
 }
@@ -238,11 +228,7 @@ const listedUnknown, listedLosses = 5, 20
 func amounts(losses []loss.Loss) string {
 	var parts []string
 	for _, l := range losses[:min(len(losses), listedLosses)] {
-		amount := prose.Thousands(l.Records)
-		if l.Records == 0 {
-			amount = recordsLost(0)
-		}
-		parts = append(parts, amount+" of "+l.Of)
+		parts = append(parts, prose.Thousands(l.Records)+" of "+l.Of)
 	}
 	if n := len(losses) - listedLosses; n > 0 {
 		parts = append(parts, fmt.Sprintf("and %d more", n))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/census"
 	"github.com/tracecheck/tracecheck/internal/health"
 	"github.com/tracecheck/tracecheck/replay"
 )
@@ -18,6 +19,7 @@ func (r *Report) passHeadline() string {
 	if r.Health.Word() == health.Unknown && r.healthExitCode() == 0 { // a crash loop then says more than that its server is away
 		news = cmp.Or(r.gravest(), r.worstIncident(true), news)
 	}
+	news = cmp.Or(census.Warning(r.InDoubt), news)
 	if r.isDownUnplanned() { // the line begins with "down", and must say why
 		news = r.worstOfState()
 	}

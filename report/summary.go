@@ -41,6 +41,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.questions(r, o.Asked)
 		w.mappingQuestions(r)
 	}
+	w.replicas(r)
 	w.health(r, o.Verbose)
 	for k, e := range entries {
 		if !o.Verbose && e.incident != nil && r.wasPlanned(e.incident) {
@@ -113,7 +114,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 
 func isPlan(note replay.Note) bool { return note.Topic == "next" }
 
-// note writes a note. The rescue of lost records comes before the plan for Kafka's brokers, under the same label.
+// note writes a note. The rescue of lost records comes before the steps for Kafka's partitions, under the same label.
 func (w *writer) note(r *Report, note replay.Note) {
 	label := note.Topic
 	if isPlan(note) && r.rescue() != "" {
@@ -151,6 +152,9 @@ func (r *Report) shortName(o TextOptions) string {
 
 // Short reports whether one line is enough for a trace: it is one of many, and nothing is wrong with it.
 func (r *Report) Short(o TextOptions) bool {
+	if r.hasPartitionSteps() {
+		return false
+	}
 	return o.Many && !o.Verbose && (r.ExitCode() == 0 && r.Summary.Verdict != replay.Loss && !asks(r) && !r.needsItsHealth() || r.Empty())
 }
 

@@ -117,7 +117,7 @@ func (r *Result) restart() string {
 		text = r.order("start %s %s: of what these disks hold, no committed %s is lost.", prose.List(all), again, r.System.Entry)
 	}
 	if r.hasBrokers() {
-		return warning + text + " The order of starts matters, so follow the steps."
+		return warning + text + " The start of a broker may truncate records, so follow the steps."
 	}
 	if len(r.Plan.Then) > 0 {
 		text += fmt.Sprintf(" Start %s first.", prose.List(names(r.Plan.First)))

@@ -43,7 +43,7 @@ func (r *Result) Steps() []string {
 	return slices.Concat(steps, []string{"Start no member and empty no disk yet."}, r.holdSteps())
 }
 
-// hasBrokers reports whether the members only manage partitions. The plan is then about their metadata, and package census says when brokers may start.
+// hasBrokers reports whether the members only manage partitions. The plan is then about their metadata alone.
 func (r *Result) hasBrokers() bool { return advice.System{Program: r.System.Name}.HasPartitions() }
 
 // holdSteps says how to get to an answer with a plan.

@@ -94,6 +94,7 @@ func stateChange(b []byte, e *partitions.Event) bool {
 		}
 	}
 	e.Partition = string(valueAt(b))
+	e.Restarted = bytes.Contains(b, []byte(" leader epoch was -1"))
 	return value(b, "starts at leader epoch ", &e.Epoch) && value(b, "from offset ", &e.End) && value(b, "high watermark ", &e.High)
 }
 

@@ -101,6 +101,9 @@ func (d *decoder) stateLeader(in []byte, s *kraft.State) {
 			continue
 		}
 		s.HasLeader = true
+		if node, found := after(in, key+"="+string(v)+" (id: "); found { // Kafka 3.8: leader=kafka2:9093 (id: 2 rack: null)
+			v = valueAt(node)
+		}
 		if v, ok := present(v); ok {
 			s.Leader = d.id(v)
 		}
@@ -114,6 +117,7 @@ func (d *decoder) stateLeader(in []byte, s *kraft.State) {
 					v, _ = field(node, "voterKey")
 				}
 				s.HasLeader, s.Leader = true, d.key(v).ID
+				d.hasUnreadID = d.hasUnreadID || s.Leader == spec.Nil
 				return
 			}
 		}
@@ -126,6 +130,7 @@ func (d *decoder) stateVote(in []byte, s *kraft.State) {
 		s.HasVote = true
 		if v, ok := present(v); ok {
 			s.Vote = d.key(v)
+			d.hasUnreadID = d.hasUnreadID || s.Vote.ID == spec.Nil
 		}
 	} else if v, ok := field(in, "votedId"); ok {
 		s.HasVote = true
@@ -218,9 +223,12 @@ func (d *decoder) ballots(in []byte, s *kraft.State) {
 	})
 }
 
-// id interns the id of a node, which is a number.
+// id interns the id of a node, which is a number. A negative one, or a word for none, stands for nobody.
 func (d *decoder) id(b []byte) spec.ID {
 	if n, ok := scan.Number(b); !ok || n > 1<<31 {
+		if _, isSomebody := present(b); isSomebody && b[0] != '-' {
+			d.hasUnreadID = true
+		}
 		return spec.Nil
 	}
 	return d.group.Server(b)

@@ -269,6 +269,7 @@ func sniff(lines [][]byte) int {
 			bytes.Contains(text, []byte(" LeaderChange: ")), bytes.Contains(text, []byte("_RECORD\",\"version\":")),
 			bytes.HasPrefix(text, []byte("log begins at offset ")) && len(text) < len(line),
 			bytes.HasPrefix(text, []byte("snapshot end offset: ")) && len(text) < len(line),
+			bytes.HasPrefix(text, []byte("quorum-state: ")) && len(text) < len(line),
 			bytes.HasPrefix(text, []byte("Dumping ")) && bytes.Contains(text, []byte("__cluster_metadata-")),
 			bytes.HasPrefix(text, []byte(asked.Controllers)) && bytes.Contains(text, []byte(`[{"address":`)),
 			bytes.HasPrefix(text, []byte("ClusterId:")), bytes.HasPrefix(text, []byte("LeaderEpoch:")),

@@ -33,13 +33,13 @@ func TestHealthAtABroker(t *testing.T) {
 		"":            "The quorum works",
 		twoPartitions: "The cluster works.* This user sees 2 partitions",
 		`Brokers: {"unfenced":[2],"partitions":0}` + "\n": "The quorum works",
-		twoPartitions + lagging:                           `degraded.* 1 of 2 partitions is under-replicated \(orders-0\).* copy the data of broker 3.* Find out why broker 3`,
+		twoPartitions + lagging:                           `degraded.* 1 of 2 partitions is under-replicated \(orders-0\).* Only the disks can tell.* Find out why broker 3`,
 
 		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"adding":[4]}` + "\n": "The cluster works",
-		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"failed":[4]}` + "\n": "degraded.* failed log directory.* Repair the log directory of broker 4",
-		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,5],"elr":[5]}` + "\n":               "down.* are offline.* Bring broker 5 back.* Broker 3 must not start first",
-		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,2],"isr":[2]}` + "\n":               "down.* --election-type preferred",
-		twoPartitions + ofOrders + `"leader":-1,"replicas":[2,4],"hidesElr":true}` + "\n":       "degraded.* check a controller's address",
+		twoPartitions + ofOrders + `"leader":2,"replicas":[2,4],"isr":[2],"failed":[4]}` + "\n": "degraded.* failed log directory.* why a log directory of broker 4 has failed",
+		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,5],"elr":[5]}` + "\n":               "down.* are offline.* Only the disks can tell",
+		twoPartitions + ofBoth + `"leader":-1,"replicas":[3,2],"isr":[2]}` + "\n":               "down.* has elected no leader",
+		twoPartitions + ofOrders + `"leader":-1,"replicas":[2,4],"hidesElr":true}` + "\n":       "degraded.* has not said which are eligible",
 
 		twoPartitions + lagging + throughBroker:                     "degraded",
 		twoPartitions + lagging + throughBroker + twoPartitions:     "The cluster works",
@@ -49,19 +49,8 @@ func TestHealthAtABroker(t *testing.T) {
 		h := healthAfter(answer + throughBroker)
 		said := h.Line() + " " + h.Next().Text
 		require.Regexp(t, want, said, answer)
-		require.NotContains(t, said, "--election-type unclean", answer)
+		require.NotRegexp(t, "(?i)--election-type|(bring|start) broker", said, answer)
 	}
-}
-
-func TestARestartFollowsItsWarnings(t *testing.T) {
-	h := healthAfter(twoPartitions + ofOrders + `"leader":4,"replicas":[2,4],"isr":[4],"failed":[2],"unclean":"off"}` + "\n" +
-		`Partitions: {"count":1,"names":[{"topic":"billing","partition":0}],"leader":2,"replicas":[2,3],"isr":[2],"unclean":"off"}` + "\n" + throughBroker)
-	require.Regexp(t, `Find out why broker 3 .* restart of broker 2.* takes billing-0 offline.* restart that broker$`, h.Next().Text)
-}
-
-func TestCommandsQuoteTheirTopics(t *testing.T) {
-	h := healthAfter(twoPartitions + `Partitions: {"count":1,"names":[{"topic":"a;b c","partition":0}],"leader":-1,"replicas":[2,4],"unclean":"topic"}` + "\n" + throughBroker)
-	require.Regexp(t, `--entity-name 'a;b c' .* --topic 'a;b c' `, h.Next().Text)
 }
 
 func FuzzPartitions(f *testing.F) {

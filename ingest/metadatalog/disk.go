@@ -27,6 +27,9 @@ var (
 
 // Disk summarises the folder for `tracecheck survivors`.
 func (f *Folder) Disk() (*survivors.Disk, error) {
+	if f.HasOnlyState() {
+		return nil, f.errNoLog()
+	}
 	d := &survivors.Disk{Path: f.Path, Name: static.Member + f.Node, Member: f.Node, Directory: f.directory, Cluster: f.Cluster, System: static}
 	f.quorum(d)
 	f.snapshot(d)

@@ -78,7 +78,13 @@ func Is(path string) bool {
 	}
 	if !info.IsDir() {
 		name := filepath.Base(path)
-		return info.Mode().IsRegular() && (snapshotName.MatchString(name) || segmentName.MatchString(name) && isMetadata(path))
+		switch {
+		case !info.Mode().IsRegular():
+			return false
+		case segmentName.MatchString(name):
+			return isMetadata(path)
+		}
+		return snapshotName.MatchString(name) || isState(path, info.Size())
 	}
 	if strings.HasPrefix(filepath.Base(filepath.Clean(path)), "__cluster_metadata-") {
 		return true
@@ -146,12 +152,12 @@ func Look(path string, more ...string) (*Folder, error) {
 			if f.epochs, err = epochs(at); err != nil {
 				return nil, err
 			}
-		} else if name == "quorum-state" {
+		} else if name == "quorum-state" || !info.IsDir() && isState(at, info.Size()) {
 			text, err := os.ReadFile(at)
 			if err != nil {
 				return nil, err
 			}
-			f.state, f.whole = strings.TrimSpace(string(text)), true
+			f.state, f.whole = strings.Join(strings.Fields(string(text)), " "), info.IsDir()
 		} else if name == AnswersFile {
 			f.text = &ingest.File{Path: at}
 		} else if name == "partition.metadata" {
@@ -161,8 +167,8 @@ func Look(path string, more ...string) (*Folder, error) {
 	byOffset := func(a, b file) int { return int(a.offset - b.offset) }
 	slices.SortFunc(f.segments, byOffset)
 	slices.SortFunc(f.snapshots, byOffset)
-	if len(f.segments)+len(f.snapshots) == 0 && f.text == nil {
-		return nil, fmt.Errorf("%s: holds no segment and no snapshot of a metadata log", path)
+	if len(f.segments)+len(f.snapshots) == 0 && f.text == nil && f.state == "" {
+		return nil, f.errNoLog()
 	}
 	f.name(dir)
 	switch {
@@ -173,6 +179,13 @@ func Look(path string, more ...string) (*Folder, error) {
 	}
 	return f, err
 }
+
+func (f *Folder) errNoLog() error {
+	return fmt.Errorf("%s: holds no segment and no snapshot of a metadata log", f.Path)
+}
+
+// HasOnlyState reports whether quorum-state is all that there is of a node.
+func (f *Folder) HasOnlyState() bool { return f.state != "" && len(f.segments)+len(f.snapshots) == 0 }
 
 // divergedName is the name of the folders that continue the copy of a running quorum. They are numbered from 1.
 const divergedName = "diverged-%d"
@@ -212,6 +225,12 @@ func (f *Folder) name(dir string) {
 		dir = whole
 	}
 	above := logdir.Open(filepath.Dir(dir))
+	if f.HasOnlyState() && !strings.HasPrefix(filepath.Base(dir), "__cluster_metadata-") { // it was copied out of its folder
+		above = logdir.Open(dir)
+		if name := filepath.Base(f.Path); name != "quorum-state" {
+			above.Node = name
+		}
+	}
 	f.Node, f.Cluster, f.Address = above.Node, above.Cluster, above.Address
 	f.directory = above.ID
 	root, _ := copyOf(dir)

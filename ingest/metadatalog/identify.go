@@ -2,6 +2,7 @@ package metadatalog
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -26,6 +27,23 @@ func isMetadata(path string) bool {
 		return own
 	}
 	return empty || beginsAsMetadata(first)
+}
+
+// isState reports whether a file is quorum-state, by its name or else by its keys.
+func isState(path string, size int64) bool {
+	const largest = 2048 // it has about 150 bytes
+	if filepath.Base(path) == "quorum-state" {
+		return true
+	}
+	if size > largest {
+		return false
+	}
+	text, _ := os.ReadFile(path) // whoever reads it as a log reports the error
+	var state struct {
+		Epoch   *int `json:"leaderEpoch"`
+		Version *int `json:"data_version"`
+	}
+	return json.Unmarshal(text, &state) == nil && state.Epoch != nil && state.Version != nil
 }
 
 // folderSays reports whether a folder holds the metadata log; known is false if nothing in it shows that.

@@ -156,7 +156,7 @@ func TestWhatIsALogAndWhatIsNot(t *testing.T) {
 	require.True(t, Is(dir))
 	require.True(t, Is(filepath.Join(dir, first)))
 	require.False(t, Is(filepath.Dir(dir)))
-	require.False(t, Is(filepath.Join(dir, "quorum-state")))
+	require.True(t, Is(filepath.Join(dir, "quorum-state")))
 	require.False(t, Is(filepath.Join(dir, "missing")))
 	text := filepath.Join(t.TempDir(), first)
 	require.NoError(t, os.WriteFile(text, []byte("[2026-12-01 10:00:00,000] INFO a log of lines that has the name of a segment, for whatever reason\n"), 0o644))

@@ -147,9 +147,6 @@ func describe(cluster asked.Cluster, troubled []*topicState, d *details) string 
 	for _, t := range troubled {
 		known := d.of(*t.Topic)
 		settings := fmt.Append(nil, known.settings)
-		if known.settings.Unclean == census.UncleanForTopic { // the steps name each of these topics
-			settings = append(settings, *t.Topic...)
-		}
 		for n := range t.Partitions {
 			p := &t.Partitions[n]
 			if !isTroubled(p) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -22,25 +21,58 @@ type Census struct {
 	FailedDirectory []int32 // brokers that are not fenced, and have a log directory that is offline
 
 	Outages []Outage // why partitions are offline. Those that no returning broker helps come first, and then the largest groups
-	Steps   []string // one plan for all of the above, in the order in which it is safe; each without a final period
+	Steps   []string // what to copy and where to look; each without a final period
 
 	cluster Cluster
-	risks   []*risk // those that the plan meets
+	table   Table
 }
 
 // Take returns the census of a cluster whose quorum has a leader, so that an unfenced broker runs. For any other, pass the result to
 // [OfDisks] or [WithoutQuorum].
-func Take(cluster Cluster) *Census { return take(cluster, nil) }
+func Take(cluster Cluster) *Census {
+	t := newTally(cluster, nil)
+	c := t.conclude()
+	c.Steps = append(c.Steps, whereToLook(sorted(t.lagging), c.FailedDirectory)...)
+	return c
+}
 
-func take(cluster Cluster, disks Disks) *Census {
-	t := &tally{
-		brokers: cluster.Brokers, census: Census{Partitions: cluster.Count, cluster: cluster},
-		outages: map[string]*stranded{}, plan: newPlan(cluster, disks),
+// OfDisks returns c for a metadata log at rest, which does not show who runs, with what the replicas hold. Both may be nil.
+func OfDisks(c *Census, disks Disks) *Census {
+	if c == nil || c.Partitions == 0 {
+		return c
 	}
-	for p := range cluster.Partitions {
-		t.add(p)
+	c = newTally(c.cluster, disks).conclude()
+	if voters := c.cluster.unreadVoters; voters != nil && c.Steps != nil {
+		c.Steps = append(c.Steps, "add the metadata "+prose.Choose(len(voters), "log of node ", "logs of nodes ")+prose.List(voters)+
+			": without those of a majority of the voters, the ISR and the ELR may be out of date")
 	}
-	return t.conclude()
+	c.cluster = Cluster{} // or every report would keep its whole metadata in memory
+	return c
+}
+
+// MayBeOld tells [OfDisks] that the log of c need not have all committed records, since those of some voters were not read. c may be nil.
+func MayBeOld(c *Census, unreadVoters []string) {
+	if c != nil {
+		c.cluster.unreadVoters = unreadVoters
+	}
+}
+
+// WithoutQuorum returns c for answers that no leader confirms. Any partition is then in doubt, even if they show none. c may be nil.
+func WithoutQuorum(c *Census) *Census {
+	if c == nil || c.table.rows != nil {
+		return c
+	}
+	unconfirmed := *c
+	unconfirmed.Steps = []string{OnlyDisksTell}
+	return &unconfirmed
+}
+
+// TableOf returns the partitions in doubt. c may be nil.
+func TableOf(c *Census) Table {
+	if c == nil {
+		return Table{}
+	}
+	return c.table
 }
 
 // A tally takes the partitions of a cluster, and makes its census.
@@ -48,28 +80,45 @@ type tally struct {
 	brokers map[int32]*Broker
 	census  Census
 	outages map[string]*stranded // by their cause
-	plan    plan
+	survey  *survey
+
+	failed  map[int32]bool // the brokers with a log directory that is offline
+	lagging map[int32]bool // those with a replica that is out of sync, or cannot lead
+}
+
+func newTally(cluster Cluster, disks Disks) *tally {
+	t := &tally{
+		brokers: cluster.Brokers, census: Census{Partitions: cluster.Count, cluster: cluster}, survey: newSurvey(cluster, disks),
+		outages: map[string]*stranded{}, failed: map[int32]bool{}, lagging: map[int32]bool{},
+	}
+	for p := range cluster.Partitions {
+		t.add(p)
+	}
+	return t
 }
 
 // add keeps nothing of p.
 func (t *tally) add(p *Partitions) {
-	mark(t.plan.failed, p.Failed)
-	mark(t.plan.holders, p.Holders)
+	mark(t.failed, p.Failed)
+	t.survey.add(p, p.Leader == NoLeader || p.isUnderReplicated())
 	if p.Leader == NoLeader {
 		t.census.Offline.merge(p.Some)
-		c := t.causeOf(p)
-		t.addOutage(p, c)
-		t.plan.addOffline(p, c)
+		t.addOutage(p, t.causeOf(p))
+		mark(t.lagging, without(p.Replicas, t.running(p)))
 		return
 	}
-	t.plan.addServed(p)
 	if p.isBelowMinimum() {
 		t.census.BelowMinimum.merge(p.Some)
 	}
 	if p.isUnderReplicated() {
 		t.census.UnderReplicated.merge(p.Some)
-		t.plan.addLagging(p)
+		mark(t.lagging, without(p.Replicas, slices.Concat(p.Isr, p.Adding)))
 	}
+}
+
+// running returns the replicas that the controller would accept as leaders (ReplicationControlManager.LeaderAcceptor).
+func (t *tally) running(p *Partitions) []int32 {
+	return lists.Filter(without(p.Replicas, p.Failed), func(id int32) bool { return t.brokers[id].isActive() })
 }
 
 func (t *tally) conclude() *Census {
@@ -79,17 +128,15 @@ func (t *tally) conclude() *Census {
 		switch b := t.brokers[id]; {
 		case b.IsFenced:
 			c.Fenced = append(c.Fenced, id)
-		case b.HasFailedDirectory || t.plan.failed[id]:
+		case b.HasFailedDirectory || t.failed[id]:
 			c.FailedDirectory = append(c.FailedDirectory, id)
-			t.plan.failed[id], t.plan.starts[id] = true, true
 		}
 	}
-	groups := t.sortedOutages()
-	for _, group := range groups {
+	for _, group := range t.sortedOutages() {
 		c.Outages = append(c.Outages, Outage{Partitions: group.Count, Text: t.tell(group)})
 	}
-	c.risks = t.plan.sortedRisks()
-	c.Steps = t.plan.steps(groups, c.risks)
+	c.table = t.survey.table()
+	c.Steps = Steps(c.table)
 	return &c
 }
 
@@ -166,22 +213,6 @@ func mark(set map[int32]bool, brokers []int32) {
 	for _, id := range brokers {
 		set[id] = true
 	}
-}
-
-// byBroker has some partitions for each broker.
-type byBroker map[int32]Some
-
-func (b byBroker) add(some Some, brokers ...int32) {
-	for _, id := range brokers {
-		all := b[id]
-		all.merge(some)
-		b[id] = all
-	}
-}
-
-// tell returns a clause for each broker. The format takes its id and its partitions.
-func (b byBroker) tell(format string) string {
-	return strings.Join(lists.Map(sorted(b), func(id int32) string { return fmt.Sprintf(format, id, b[id].list()) }), "; ")
 }
 
 // brokersNamed returns "broker 2", or "brokers 2 and 3".

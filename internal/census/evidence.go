@@ -1,7 +1,7 @@
-// Package census says how the partitions and brokers of a Kafka cluster stand, why partitions are offline, and what brings them back.
+// Package census says how the partitions and brokers of a Kafka cluster stand, why partitions are offline, and what their replicas hold.
 //
 // The metadata log and the Metadata answer of a broker both describe what they show as a [Cluster]. [Take] alone draws the
-// conclusions, so both get the same counts and causes. No other package says in which order brokers may start or restart.
+// conclusions, so both get the same counts and causes.
 package census
 
 import (
@@ -91,7 +91,7 @@ type Partitions struct {
 
 	// Only a metadata log shows these.
 	Emptied []int32 `json:"-"` // the replicas whose broker has registered without their directory, and that have not caught up since
-	Holders []int32 `json:"-"` // the brokers that may have the only copy of records that an unclean election has dropped
+	TopicID string  `json:"-"`
 }
 
 // Settings are the two configurations of a topic that decide whether it takes writes, and who may lead it.
@@ -115,8 +115,7 @@ func (u Unclean) isOn() bool { return u == UncleanByDefault || u == UncleanForTo
 
 // History is what the metadata log shows of how a partition went offline.
 type History struct {
-	Since      Mark
-	LastLeader int32 // [NoLeader] if unknown
+	Since Mark
 
 	Shrunk  Mark // the last record that has taken replicas off its ELR
 	Cleared bool // that was a ClearElr
@@ -132,12 +131,11 @@ type Mark struct {
 // Broker is a registered broker.
 type Broker struct {
 	IsFenced, IsStopping bool
-	MayVote              bool // its node may be a controller too
+	Directories          int // how many log directories it has registered; 0 if unknown
 
 	// Of a broker that is fenced or stopping.
-	Left        string // what has happened to it, to follow "which": "shut down"
-	LeftAt      Mark
-	LeftCleanly bool // it began a controlled shutdown, and so has flushed its logs
+	Left   string // what has happened to it, to follow "which": "shut down"
+	LeftAt Mark
 
 	HasFailedDirectory bool // whether or not a replica is in it
 	DirectoryFailedAt  Mark
@@ -170,17 +168,6 @@ func (p *Partitions) awaited() []int32 {
 // awaitsLastKnownLeader reports whether Kafka would elect a replica that has crashed, and so is no longer known to have all records.
 func (p *Partitions) awaitsLastKnownLeader() bool {
 	return len(p.Isr)+len(p.Elr) == 0 && len(p.LastKnownElr) == 1
-}
-
-// lastLeader returns the replica that is known to have led last, and still has its directory, or NoLeader.
-func (p *Partitions) lastLeader() int32 {
-	switch {
-	case len(p.Replicas) == 1:
-		return p.Replicas[0]
-	case p.History != nil && slices.Contains(without(p.Replicas, p.Emptied), p.History.LastLeader):
-		return p.History.LastLeader
-	}
-	return NoLeader
 }
 
 func among(brokers []int32) func(int32) bool {

@@ -39,25 +39,20 @@ type cause struct {
 	isLastKnown bool // the awaited one is not in sync, and only the last known leader
 
 	// For an unclean election.
-	shrunk     Mark
-	cleared    bool
-	longest    int32 // the replica with the longest log; NoLeader if unknown
-	isMeasured bool  // the disks show that. Otherwise it is the last leader
-	leadsNow   bool  // it would be elected now
-	leadsLater bool  // it would be elected once all replicas run
+	shrunk  Mark
+	cleared bool
 }
 
 // stranded are the offline partitions with one cause.
 type stranded struct {
 	cause
 	Some
-	since    *Mark   // of the one that has been offline for longest; nil if the evidence has no history
-	replicas []int32 // of the first one
+	since *Mark // of the one that has been offline for longest; nil if the evidence has no history
 }
 
 // causeOf tests whether a clean election is possible, now or after a broker's return, before it concludes that none is.
 func (t *tally) causeOf(p *Partitions) cause {
-	awaited, running := p.awaited(), t.plan.running(p)
+	awaited, running := p.awaited(), t.running(p)
 	switch ready := lists.Filter(without(awaited, p.Emptied), among(running)); {
 	case len(ready) > 0:
 		return cause{need: cleanElection, awaited: ready, isLastKnown: p.awaitsLastKnownLeader()}
@@ -69,16 +64,10 @@ func (t *tally) causeOf(p *Partitions) cause {
 	case p.HidesElr:
 		return cause{need: moreEvidence}
 	}
-	c := cause{need: uncleanElection, longest: p.lastLeader()}
-	if read := t.plan.disks.longestFirst(p); len(read) == len(p.Replicas) {
-		c.longest, c.isMeasured = read[0], true
-	}
+	c := cause{need: uncleanElection}
 	if p.History != nil {
 		c.shrunk, c.cleared = p.History.Shrunk, p.History.Cleared
 	}
-	// The election takes the first replica that runs.
-	c.leadsNow = t.plan.seesWhoRuns() && slices.Index(running, c.longest) == 0
-	c.leadsLater = slices.Index(p.Replicas, c.longest) == 0
 	return c
 }
 
@@ -89,9 +78,7 @@ func (t *tally) addOutage(p *Partitions, c cause) {
 		group = &stranded{cause: c}
 		t.outages[key] = group
 	}
-	if group.merge(p.Some); group.Names[0] == p.Names[0] {
-		group.replicas = slices.Clone(p.Replicas)
-	}
+	group.merge(p.Some)
 	if p.History != nil && (group.since == nil || p.History.Since.Order < group.since.Order) {
 		group.since = new(p.History.Since)
 	}

@@ -39,25 +39,30 @@ func (a *Assessment) partitionClauses() []string {
 	return slices.Concat(a.Census.Counts(), lists.Map(a.Census.Causes(), census.Capitalised))
 }
 
-// withPartitionSteps joins the next step for the quorum, which may be empty, and the plan for the partitions.
+// withPartitionSteps joins the next step for the quorum, which may be empty, and those for the partitions.
 func (a *Assessment) withPartitionSteps(forQuorum string) string {
 	var own []string
 	if forQuorum != "" {
 		own = []string{forQuorum}
 	}
-	mayNeedStarts := a.Word == Down || a.Outage != nil || a.hasNoLeader()
 	switch {
-	case a.Census == nil && mayNeedStarts && a.System.HasPartitions():
-		return census.Text(slices.Concat([]string{census.OrderMatters()}, own))
+	case a.Census == nil && a.mayNeedStarts() && a.System.HasPartitions():
+		return census.Text(slices.Concat([]string{census.OnlyDisksTell}, own))
 	case a.Census == nil:
 		return forQuorum
-	case a.Census.FailedDirectory != nil: // the plan restarts a broker, which may be a voter
-		return census.Text(slices.Concat(own, a.Census.Steps))
 	}
 	return census.Text(slices.Concat(a.Census.Steps, own))
 }
 
-// writesResume returns a sentence about whose return ends an outage, to follow another. For Kafka only the plan says who may start.
+// mayNeedStarts reports whether the quorum may be out of service.
+func (a *Assessment) mayNeedStarts() bool {
+	if !a.takesChanges() && a.voters(Absent) != nil { // the logs of the others would show no crash
+		return true
+	}
+	return a.Word == Down || a.Outage != nil || a.hasNoLeader()
+}
+
+// writesResume returns a sentence about whose return ends an outage, to follow another. For Kafka, that return may truncate records.
 func (a *Assessment) writesResume(once string) string {
 	if a.System.HasPartitions() {
 		return ""

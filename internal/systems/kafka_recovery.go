@@ -7,7 +7,7 @@ var kafkaRecovery = &Recovery{
 	Tasks: kafkaTasks,
 	Repairs: []Repair{{
 		Fault:     spec.RepairVote,
-		Copy:      "If the old disk of NAME still exists, keep it. If another voter is stopped, tracecheck check on the data directories of all nodes says how to start it.",
+		Copy:      "If the old disk of NAME still exists, keep it. If another voter is stopped, run tracecheck check on the data directories of all nodes before it starts.",
 		Condition: "the quorum has a leader, which needs a majority of all voters without this one",
 		Task:      renewVote,
 	}},

@@ -11,6 +11,10 @@ func (m *Machine) recordHeld(n *node, a *Action) {
 	if n.image == nil {
 		n.image = metadata.New(false)
 	}
+	if lacks := n.image.Lacks(); lacks != "" {
+		m.unjudged++
+		m.lacked = lacks
+	}
 	m.apply(n, n.image, a.Record)
 	m.remember(n, a.Record, false)
 	if m.counted = false; a.Record.Offset+1 == n.disk.end {
@@ -107,6 +111,9 @@ func (m *Machine) Unchecked() []*spec.Rule {
 	}
 	return nil
 }
+
+// Unjudged counts the records for which the controller's checks were not repeated, and says what the last of them lacked.
+func (m *Machine) Unjudged() (records uint64, needs string) { return m.unjudged, m.lacked }
 
 func (m *Machine) takeCensus() {
 	if best := m.mostUpToDate(); best == nil || best.image == nil {

@@ -14,7 +14,7 @@ import (
 // [spec.Breach] is.
 type Loss struct {
 	Of          string // what has lost it, such as a partition, "orders-3"
-	Records     uint64 // at least so many; 0 if a whole replica is gone, and nothing shows its records or offsets
+	Records     uint64 // at least so many
 	First, Last uint64 // the offsets of the records
 	Committed   uint64 // how many of them were committed for certain, so that everybody could take them for safe
 	Doubtful    uint64 // how many more may have been
@@ -88,7 +88,7 @@ func (a *Account) Lost() bool {
 
 // LostCommitted reports whether something is lost that was committed, or may have been.
 func (a *Account) LostCommitted() bool {
-	return a != nil && slices.ContainsFunc(a.Losses, func(l Loss) bool { return l.Committed+l.Doubtful > 0 || l.Records == 0 })
+	return a != nil && slices.ContainsFunc(a.Losses, func(l Loss) bool { return l.Committed+l.Doubtful > 0 })
 }
 
 // Clients is what the histories of producers and consumers add to the account.

@@ -31,10 +31,10 @@ type Group struct {
 type Outage struct {
 	Partitions int
 	Text       string // which they are, since when, and why; without a final period
-	Step       string // of the first outage, the one plan that ends them all; empty for the others
+	Step       string // of the first outage, the steps for them all; empty for the others
 }
 
-// Full returns all counts, the causes and the plan, as reports have them. It is nil if c is.
+// Full returns all counts, the causes and the steps, as reports have them. It is nil if c is.
 func (c *Census) Full() *census.Census {
 	if c == nil {
 		return nil
@@ -47,9 +47,9 @@ func (c *Census) Outages() (all []Outage) {
 	if c.Full() == nil {
 		return nil
 	}
-	plan := census.Text(c.full.Steps)
+	steps := census.Text(c.full.Steps)
 	for _, o := range c.full.Outages {
-		all, plan = append(all, Outage{Partitions: o.Partitions, Text: o.Text, Step: plan}), ""
+		all, steps = append(all, Outage{Partitions: o.Partitions, Text: o.Text, Step: steps}), ""
 	}
 	return all
 }
@@ -76,11 +76,8 @@ func groupOf(some census.Some) Group {
 
 func (m *Image) cluster() census.Cluster {
 	c := census.Cluster{Brokers: map[int32]*census.Broker{}, Partitions: m.eachPartition}
-	controllers := m.entries[subject{Type: RegisterController}] // they register since Kafka 3.7
 	for id, b := range m.brokers {
-		_, isController := controllers[fmt.Sprint(id)]
 		c.Brokers[id] = b.described()
-		c.Brokers[id].MayVote = isController || len(controllers) == 0
 	}
 	for _, t := range m.topics {
 		c.Count += len(t.partitions)
@@ -91,7 +88,8 @@ func (m *Image) cluster() census.Cluster {
 func (m *Image) eachPartition(yield func(*census.Partitions) bool) {
 	byDefault := m.uncleanByDefault()
 	described := &census.Partitions{Some: census.Some{Count: 1, Names: make([]census.Name, 1)}}
-	for _, t := range m.topics {
+	for id, t := range m.topics {
+		described.TopicID = id.String()
 		described.Settings = census.Settings{MinIsr: m.minIsr(t.name), Unclean: m.unclean(topicConfigs(t.name), census.UncleanForTopic, byDefault)}
 		for number, p := range t.partitions {
 			described.Names[0] = census.Name{Topic: t.name, Number: number}
@@ -107,11 +105,11 @@ func (m *Image) eachPartition(yield func(*census.Partitions) bool) {
 func (m *Image) describe(p *partition, to *census.Partitions) {
 	to.Leader, to.Replicas, to.Isr, to.Adding = p.leader, p.replicas.List, p.isr.List, p.adding.List
 	to.Elr, to.LastKnownElr = p.elr.List, p.lastKnownElr.List
-	to.Emptied, to.Holders = lists.Filter(p.replicas.List, p.isEmptied), p.holders()
+	to.Emptied = lists.Filter(p.replicas.List, p.isEmptied)
 	to.Failed = lists.Filter(p.replicas.List, func(id int32) bool { return m.isInOfflineDirectory(p, id) })
 	if to.History = nil; p.leader == None {
 		h := p.history()
-		to.History = &census.History{Since: h.since.described(), LastLeader: h.lastLeader, Shrunk: h.shrunk.described(), Cleared: h.cleared}
+		to.History = &census.History{Since: h.since.described(), Shrunk: h.shrunk.described(), Cleared: h.cleared}
 	}
 }
 
@@ -121,29 +119,17 @@ func (m *Image) isInOfflineDirectory(p *partition, id int32) bool {
 	return b != nil && len(b.directories) > 0 && slices.Contains(p.replicas.List, id) && !b.hasDirectory(p, id)
 }
 
-// holders returns the brokers that may have the only copy of what an unclean election has dropped.
-func (p *partition) holders() (brokers []int32) {
-	for _, e := range p.unclean {
-		for _, id := range e.Holders {
-			if !slices.Contains(e.Rejoined, id) {
-				brokers = append(brokers, id)
-			}
-		}
-	}
-	return brokers
-}
-
 func (at mark) described() census.Mark {
 	return census.Mark{Order: uint64(at.ref), Offset: at.offset, Time: at.time}
 }
 
 func (b *broker) described() *census.Broker {
 	d := &census.Broker{
-		IsFenced: b.fenced, IsStopping: b.stopping, Left: "is " + b.state(),
+		IsFenced: b.fenced, IsStopping: b.stopping, Left: "is " + b.state(), Directories: len(b.directories),
 		HasFailedDirectory: b.hasFailedDirectory, DirectoryFailedAt: b.lostDirectory.described(),
 	}
 	if !b.isActive() && b.left.ref != 0 {
-		d.Left, d.LeftAt, d.LeftCleanly = departures[b.leftBy].past, b.left.described(), b.leftBy == stopping
+		d.Left, d.LeftAt = departures[b.leftBy].past, b.left.described()
 	}
 	return d
 }

@@ -92,7 +92,7 @@ func TestConversations(t *testing.T) {
 	}
 }
 
-// outages gives the counts, the causes and the plan. Records have no time in a conversation.
+// outages gives the counts, the causes and the steps. Records have no time in a conversation.
 func outages(image *metadata.Image) (text string) {
 	c := image.Census().Full()
 	for _, line := range slices.Concat(c.Counts(), c.Causes()) {

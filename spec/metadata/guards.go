@@ -47,6 +47,19 @@ func (m *Image) Unchecked() []*spec.Rule {
 	return nil
 }
 
+// Lacks returns the input without which the image cannot repeat the controller's checks of the next record, or "".
+func (m *Image) Lacks() string {
+	switch {
+	case !m.whole:
+		return "every record from offset 0, or first a snapshot (.checkpoint) and then every record after it; dump them without --skip-record-metadata"
+	case m.version > newestVersion:
+		return "a release of tracecheck that knows their metadata version"
+	case m.isMigrating():
+		return "a cluster that has finished its migration from ZooKeeper"
+	}
+	return ""
+}
+
 // isMigrating reports whether records may come from ZooKeeper, or may have to suit its brokers. Kafka 3.4 has no record for that.
 func (m *Image) isMigrating() bool {
 	return m.migration == PreMigration || m.migration == dualWrite || m.migration == 0 && m.hadZooKeeper

@@ -20,8 +20,7 @@ func (m *Image) markOf(r *Record, ref spec.Ref) mark {
 
 // offline is the history of a partition without a leader. It is never changed, so that an abort can put it back.
 type offline struct {
-	since      mark
-	lastLeader int32 // None if unknown
+	since mark
 
 	shrunk  mark // the last record that has taken replicas off its ELR
 	cleared bool // that was a ClearElr
@@ -30,7 +29,7 @@ type offline struct {
 // history returns what is known of an offline partition.
 func (p *partition) history() offline {
 	if p.offline == nil {
-		return offline{lastLeader: None}
+		return offline{}
 	}
 	return *p.offline
 }
@@ -41,7 +40,7 @@ func (p *partition) watchLeader(r *Record, at mark) {
 	case r.Leader >= 0:
 		p.offline = nil
 	case r.Leader == None && p.leader != None:
-		p.offline = &offline{since: at, lastLeader: max(p.leader, None)}
+		p.offline = &offline{since: at}
 	case r.Elr.Known && len(r.Elr.List) < len(p.elr.List):
 		p.losesElr(at, false)
 	}

@@ -34,7 +34,6 @@ func (l *Ledger) Account() *loss.Account {
 	}
 	a := &loss.Account{Unknown: slices.Clone(l.unknown)}
 	var causes []*gone
-	var uncounted []loss.Loss
 	changes, count := 0, 0
 	disks := map[int]bool{}
 	absent := l.absences()
@@ -45,7 +44,6 @@ func (l *Ledger) Account() *loss.Account {
 			for _, g := range losses {
 				a.Losses, causes = append(a.Losses, l.loss(p, g)), append(causes, g)
 			}
-			uncounted = append(uncounted, p.uncounted(losses)...)
 			for k := range p.unclean {
 				a.Elections = append(a.Elections, p.describe(&p.unclean[k], losses))
 			}
@@ -84,7 +82,6 @@ func (l *Ledger) Account() *loss.Account {
 	slices.SortStableFunc(a.Losses, func(a, b loss.Loss) int {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
 	})
-	a.Losses = append(a.Losses, uncounted...)
 	slices.SortStableFunc(a.Elections, urgentFirst)
 	a.Unknown = append(a.Unknown, absent.questions()...)
 	return a
@@ -265,7 +262,7 @@ func (l *Ledger) loss(p *partition, g *gone) loss.Loss {
 	n := g.to - g.from
 	lost := loss.Loss{Of: p.name, Records: n, First: g.from, Last: g.to - 1, Committed: g.committed()}
 	sync := l.sync(p, g)
-	if sync == unknownSync || sync == outOfSync {
+	if !sync.isComplete() {
 		lost.Doubtful = n - lost.Committed
 	}
 	lost.Message = g.message(&lost)
@@ -273,7 +270,7 @@ func (l *Ledger) loss(p *partition, g *gone) loss.Loss {
 	if g.by == nil && lost.Time != "" {
 		lost.Time = "before " + g.cuts[0].of.time
 	}
-	lost.Why = g.why()
+	lost.Why = g.why(sync)
 	lost.Allowed, lost.Unacknowledged = l.allowed(p, g, sync)
 	lost.Cause = l.cause(p, g, sync)
 	return lost
@@ -348,7 +345,7 @@ func (g *gone) epoch() (epoch uint64, ok bool) {
 }
 
 // why lists the lines that prove a loss, in their order.
-func (g *gone) why() (why []spec.Evidence) {
+func (g *gone) why(how sync) (why []spec.Evidence) {
 	add := func(ref spec.Ref, broker int, format string, args ...any) {
 		why = append(why, spec.Evidence{Ref: ref, Server: strconv.Itoa(broker), What: fmt.Sprintf(format, args...)})
 	}
@@ -364,6 +361,9 @@ func (g *gone) why() (why []spec.Evidence) {
 	}
 	if l := g.by; l != nil && l.ref != l.elected.ref {
 		add(l.ref, l.broker, "begins to lead epoch %d, with a log that ends at offset %d", l.epoch, l.start)
+	}
+	if l := g.by; how == mayHaveCrashed && l.hasLineOfRestart() {
+		add(l.restart, l.broker, "has restarted, and fetches nothing before it leads")
 	}
 	for _, c := range g.cuts {
 		if c.onDisk {
@@ -381,6 +381,11 @@ func (g *gone) why() (why []spec.Evidence) {
 		why = slices.Delete(why, 1, 2)
 	}
 	return why
+}
+
+// hasLineOfRestart reports whether another line than those of its election shows a restart. l may be nil.
+func (l *leadership) hasLineOfRestart() bool {
+	return l != nil && l.restart != l.ref && l.restart != l.elected.ref
 }
 
 func sorted(counts map[int]int) (keys []int) {

@@ -14,10 +14,23 @@ const (
 	inSync
 	asSet // it must have been, since unclean.leader.election.enable is false
 	outOfSync
+	mayHaveCrashed // the controllers took it for in sync, but a crash may have cost the end of its log
 )
+
+func (s sync) isComplete() bool { return s == inSync || s == asSet }
 
 // sync decides whether the leader that lacked the records of g was in sync when it was elected.
 func (l *Ledger) sync(p *partition, g *gone) sync {
+	listed := l.listedSync(p, g)
+	hasKeptRunning := g.by != nil && g.by.restart == 0
+	if listed.isComplete() && !hasKeptRunning {
+		return mayHaveCrashed
+	}
+	return listed
+}
+
+// listedSync is [Ledger.sync] as the controllers saw it.
+func (l *Ledger) listedSync(p *partition, g *gone) sync {
 	switch {
 	case g.committed() > 0, g.unclean != nil:
 		return outOfSync
@@ -64,13 +77,16 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 	topic := topicOf(p.name)
 	set := l.setting(topic, g)
 	switch {
-	case (how == inSync || how == asSet) && slices.Contains(internal, topic):
+	case how.isComplete() && slices.Contains(internal, topic):
 		return "Kafka writes this topic with acks=all, so it never acknowledged these records", true
 	case how == inSync:
 		return byProducers + ". A producer with acks=all got no acknowledgement for these records; it sent them again, or reported an error", false
 	case how == asSet:
 		return byProducers + ". unclean.leader.election.enable is false, so the new leader had all that was committed. A producer with acks=all was " +
 			"never given an acknowledgement for these records", false
+	case how == mayHaveCrashed:
+		return "no setting is needed: the new leader may have crashed since these records were written, and lost what was not yet on its disk. " +
+			"Then even producers with acks=all have lost records", false
 	case how == unknownSync:
 		return byProducers + ". Or " + byElection + ". These logs do not show which of the two it was", false
 	case g.winnerStatus == emptied:
@@ -103,6 +119,8 @@ func (l *Ledger) cause(p *partition, g *gone, how sync) string {
 		return failover
 	case unknownSync:
 		return eitherCause
+	case mayHaveCrashed:
+		return "a crash of the new leader, or " + failover
 	}
 	if set := l.setting(topicOf(p.name), g); set != nil && !set.on && g.unclean == nil {
 		return "a forced election, or a disk that lost the end of its log"

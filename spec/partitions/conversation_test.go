@@ -37,9 +37,9 @@ func TestConversations(t *testing.T) {
 // sentences are the short forms, and what Kafka 4.4 writes.
 var sentences = []struct{ short, line string }{
 	{`(\d+) leads (\S+) in epoch (\d+) from (\d+), high (\d+)(?:, in sync ([\d,]+))?(?:, topic (\w+))?`,
-		"[Broker id=$1] Leader $2 with topic id Some(id${7}) starts at leader epoch $3 from offset $4 with partition epoch 3, high watermark $5, ISR [$6], adding replicas [] and removing replicas [] . Previous leader None and previous leader epoch was -1. (state.change.logger)"},
+		"[Broker id=$1] Leader $2 with topic id Some(id${7}) starts at leader epoch $3 from offset $4 with partition epoch 3, high watermark $5, ISR [$6], adding replicas [] and removing replicas [] . Previous leader None and previous leader epoch was 0. (state.change.logger)"},
 	{`(\d+) follows (\S+) of (\S+) in epoch (\d+) from (\d+), high (\d+)`,
-		"[Broker id=$1] Follower $3 starts at leader epoch $4 from offset $5 with partition epoch 3 and high watermark $6. Current leader is $2. Previous leader None and previous leader epoch was -1. (state.change.logger)"},
+		"[Broker id=$1] Follower $3 starts at leader epoch $4 from offset $5 with partition epoch 3 and high watermark $6. Current leader is $2. Previous leader None and previous leader epoch was 0. (state.change.logger)"},
 	{`(\d+) still leads (\S+) in epoch (\d+), high (\d+)(?:, in sync ([\d,]+))?`,
 		"[Broker id=$1] Skipped the become-leader state change for $2 with topic id Some(id), partition registration PartitionRegistration(replicas=[3, 1, 2], isr=[3, 2], leader=3, leaderEpoch=$3, partitionEpoch=1) and isNew=false since it is already the leader with leader epoch $3. Current high watermark $4, ISR [$5], adding replicas [] and removing replicas []. (state.change.logger)"},
 	{`(\d+) cuts (\S+) to (\d+): (\d+) has no more of epoch (\d+)`,
@@ -64,12 +64,16 @@ func account(t *testing.T, lines []string) string {
 	c := replay.New(groups, replay.Options{})
 	for i, short := range lines {
 		line := ""
+		short, hasRestarted := strings.CutSuffix(short, ", after a restart")
 		for _, s := range sentences {
 			if re := regexp.MustCompile("^" + s.short + "$"); re.MatchString(short) {
 				line = re.ReplaceAllString(short, s.line)
 			}
 		}
 		require.NotEmpty(t, line, "no sentence is like %q", short)
+		if hasRestarted {
+			line = strings.Replace(line, "epoch was 0", "epoch was -1", 1)
+		}
 		if !strings.HasPrefix(line, "\t") {
 			line = fmt.Sprintf("[2026-12-17 06:00:%02d,000] INFO %s", i+1, line)
 		}

@@ -53,6 +53,9 @@ type Event struct {
 	Before    int    // of Starts: who led before, as far as the broker knows; -1: unknown
 	Enabled   bool   // of Unclean
 	Time      string // as the line prints it
+
+	// Restarted says of Starts that this process has not had the partition before, and of Elected that Broker may have crashed since it was in sync.
+	Restarted bool
 }
 
 // Leads reports whether the broker begins to lead.

@@ -1,6 +1,7 @@
 package partitions
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -37,14 +38,15 @@ type partition struct {
 // leadership is the first line that a leader of an epoch has written about it.
 type leadership struct {
 	mark
-	broker, before int    // the leader, and the one before it or -1
-	epoch, start   uint64 // start is where its log ended when it began to lead
-	high           uint64 // the highest high watermark that the leader has shown
-	highest        mark   // where
-	first, inSync  []int  // the brokers in sync when it began, and as shown last; nil if unknown
-	inSyncAt       mark   // where inSync was shown
-	eligible       []int  // the brokers that had all that was committed when it was elected; nil if unknown
-	elected        mark   // where eligible was shown
+	broker, before int      // the leader, and the one before it or -1
+	epoch, start   uint64   // start is where its log ended when it began to lead
+	high           uint64   // the highest high watermark that the leader has shown
+	highest        mark     // where
+	first, inSync  []int    // the brokers in sync when it began, and as shown last; nil if unknown
+	inSyncAt       mark     // where inSync was shown
+	eligible       []int    // the brokers that had all that was committed when it was elected; nil if unknown
+	elected        mark     // where eligible was shown
+	restart        spec.Ref // see [partition.restartBefore]
 }
 
 // replica is a broker's copy of a partition, as it was when the broker began its present epoch.
@@ -58,6 +60,7 @@ type replica struct {
 	again     bool   // it was restarted within its epoch, so that its log may hold records of that
 	cut       int    // 1 more than the number of its cut in this epoch; 0 if there is none
 	grew      growth
+	restart   spec.Ref // see [partition.restartBefore]
 }
 
 // growth is the last epoch in which a replica's log is known to have grown. It is zero if none is known.
@@ -129,6 +132,9 @@ func (p *partition) elected(e *Event, at mark) {
 	}
 	if l.broker == e.Broker {
 		l.eligible, l.elected = e.InSync, at
+		if e.Restarted {
+			l.restart = cmp.Or(l.restart, at.ref)
+		}
 	}
 }
 
@@ -179,7 +185,7 @@ func (l *Ledger) partition(e *Event) *partition {
 // leads notes who leads an epoch from which offset on. A leader that was restarted begins the same epoch again, further on.
 func (p *partition) leads(e *Event, at mark) {
 	if p.leadership(e.Epoch) == nil {
-		p.insert(leadership{mark: at, broker: e.Broker, before: e.Before, epoch: e.Epoch, start: e.End, first: e.InSync})
+		p.insert(leadership{mark: at, broker: e.Broker, before: e.Before, epoch: e.Epoch, start: e.End, first: e.InSync, restart: p.restartBefore(e, at)})
 		if slices.Contains(p.recovering, e.Broker) && len(e.InSync) == 1 {
 			p.elect(election{mark: at, epoch: e.Epoch, leader: e.Broker})
 		}
@@ -239,7 +245,7 @@ func (p *partition) replica(broker int) *replica {
 
 // starts records where a broker's log ends when it enters an epoch.
 func (p *partition) starts(e *Event, at mark) {
-	r := p.replica(e.Broker)
+	r, restart := p.replica(e.Broker), p.restartBefore(e, at)
 	if r == nil {
 		r = &replica{broker: e.Broker}
 		p.followers = append(p.followers, r)
@@ -247,6 +253,21 @@ func (p *partition) starts(e *Event, at mark) {
 		p.leaves(r, e)
 	}
 	r.mark, r.epoch, r.end, r.high, r.cut = at, e.Epoch, e.End, e.High, 0
+	r.restart = restart
+}
+
+// restartBefore returns the line of a restart since which the log of a broker that enters an epoch has not grown, or 0. Kafka
+// acknowledges records before they are on a disk, so such a log may lack committed ones.
+func (p *partition) restartBefore(e *Event, at mark) spec.Ref {
+	r := p.replica(e.Broker)
+	isNewPartition := r == nil && e.Epoch == 0 && e.End == 0
+	switch {
+	case e.Restarted && !isNewPartition:
+		return at.ref
+	case r != nil && e.End <= r.end:
+		return r.restart
+	}
+	return 0
 }
 
 // leaves closes the time since a replica last entered an epoch, because it enters one now.

@@ -140,7 +140,7 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 	}
 	switch s {
 	case emptied:
-		return fmt.Sprintf("%s got a leader that was not in sync: %s with a new log directory", p.name, became)
+		return fmt.Sprintf("records of %s may be lost: %s with a new log directory, and only that disk shows whether they were moved there", p.name, became)
 	case lastInSync:
 		return fmt.Sprintf("%s waited for a member of its last ISR: %s after a crash. "+
 			"Kafka counts that as an unclean election, because a crash may cost the end of a log", p.name, became)
@@ -153,22 +153,16 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 	return fmt.Sprintf("%s had an unclean election: %s, and no line shows who was in the ISR before", p.name, became)
 }
 
-// uncounted returns a loss for each leader with a new directory, unless the brokers show what that has cost.
-func (p *partition) uncounted(counted []*gone) (all []loss.Loss) {
-	for _, e := range p.unclean {
-		isCounted := slices.ContainsFunc(counted, func(g *gone) bool { return g.winnerStatus == emptied && g.unclean.offset == e.offset })
-		if !e.newDirectory || isCounted {
-			continue
+// ExcuseMoves drops the elections of leaders with a new log directory, if hasKept says that their records were moved there, and nothing
+// shows a loss. topic is the id of the partition's topic.
+func (l *Ledger) ExcuseMoves(hasKept func(partition, topic string, leader int, epoch uint64) bool) {
+	for _, same := range l.partitions {
+		for _, p := range same {
+			p.unclean = slices.DeleteFunc(p.unclean, func(e election) bool {
+				return e.newDirectory && len(p.cuts) == 0 && hasKept(p.name, p.topic, e.leader, e.epoch)
+			})
 		}
-		all = append(all, loss.Loss{
-			Of: p.name, Ref: e.ref, Time: e.time, Cause: "a leader with a new log directory",
-			Message: fmt.Sprintf("%s has lost what broker %d had in its old log directory: it came back without that, and became leader", p.name, e.leader),
-			Why:     []spec.Evidence{{Ref: e.ref, Server: fmt.Sprint(e.leader), What: "leads, although its last registration lacks the directory that its replica was in"}},
-			Allowed: byID + ". Nothing is lost only if the partition was empty, or if its files were " +
-				"copied to the new directory. The brokers' state-change.log and server.log would count the records",
-		})
 	}
-	return all
 }
 
 // urgentFirst sorts elections: those whose records can still be saved come first, and otherwise the earlier ones.

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -22,36 +23,67 @@ func (d *Driver) withCensus(h *health.Health) *health.Health {
 	g := h.Groups[0].Group
 	g.Census = c
 	if g.Source != health.Answers { // saved output does not show who runs now
-		g.Census = census.OfDisks(c, d.trace.replicas.LongestFirst)
+		g.Census = census.OfDisks(c, d.disks())
 	}
 	return health.Assess(g)
+}
+
+// disks returns what the replicas hold. It is nil if there are no disks, or if the user does not wait until they are read.
+func (d *Driver) disks() census.Disks {
+	if d.trace.replicas == nil || d.Stop() {
+		return nil
+	}
+	names := d.trace.userNames()
+	return func(p *census.Partitions, broker int32, directories int) []census.Log {
+		logs := d.trace.replicas.Logs(p, broker, directories)
+		for k := range logs {
+			logs[k].Directory = names.In(logs[k].Directory)
+		}
+		return logs
+	}
+}
+
+func (d *Driver) addNote(topic, text string) {
+	d.Report.Summary.Notes = append(d.Report.Summary.Notes, replay.Note{Topic: topic, Text: text})
 }
 
 // noteCensus sets the census of the report. Without answers of the quorum there is no health to tell it, so it gets notes.
 func (d *Driver) noteCensus() {
 	r := d.Report
+	d.noteFormatted()
 	if h := d.statusHealth(); h != nil {
-		r.Census = h.Census()
+		r.Census, r.InDoubt = h.Census(), census.TableOf(h.Census())
 		return
 	}
-	r.Census = census.OfDisks(d.Checker.Census().Full(), d.trace.replicas.LongestFirst)
-	if r.Census == nil {
-		return
-	}
-	note := func(topic, text string) {
-		r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: topic, Text: text})
-	}
+	r.Census = census.OfDisks(d.Checker.Census().Full(), d.disks())
 	if counts := r.Census.Counts(); counts != nil {
-		note("brokers", "at the end of the metadata log, "+strings.Join(counts, "; "))
+		d.addNote("brokers", "at the end of the metadata log, "+strings.Join(counts, "; "))
 	}
 	for _, cause := range r.Census.Causes() {
-		note("offline", cause)
+		d.addNote("offline", cause)
 	}
-	if r.Census.Steps != nil {
-		if slices.ContainsFunc(r.Findings, isAboutQuorum) {
+	var steps []string
+	switch {
+	case r.Census != nil:
+		if r.Census.Partitions > 0 && slices.ContainsFunc(r.Findings, isAboutQuorum) {
 			r.Census.Steps = slices.Insert(r.Census.Steps, 0, census.MetadataFirst)
 		}
-		note("next", census.Text(r.Census.Steps))
+		r.InDoubt, steps = census.TableOf(r.Census), r.Census.Steps
+	case d.trace.replicas != nil:
+		r.InDoubt = census.WithoutMetadata(d.trace.replicas.Partitions, d.disks())
+		steps = census.Steps(r.InDoubt)
+	}
+	if steps != nil {
+		d.addNote("next", census.Text(steps))
+	}
+}
+
+func (d *Driver) noteFormatted() {
+	if d.trace.replicas == nil {
+		return
+	}
+	for _, dir := range d.trace.replicas.Formatted {
+		d.addNote("empty", fmt.Sprintf("%s is formatted for node %s, and holds no log", d.trace.userNames().In(dir.Path), dir.Node))
 	}
 }
 

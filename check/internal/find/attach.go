@@ -77,7 +77,8 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 			}
 		}
 		data := kafka.New(clusters[id], folders)
-		if to != nil {
+		hasMetadata := to != nil
+		if hasMetadata {
 			to.Replicas = data
 			to.addTopics(clusters[id])
 		}
@@ -88,6 +89,9 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 		if to == nil {
 			to = &Trace{}
 			traces = append(traces, to)
+		}
+		if !hasMetadata {
+			to.Replicas = data
 		}
 		to.Data = data
 		to.Data.Assume(o.Assumed)

@@ -36,7 +36,7 @@ func (o *Options) disks(paths []string) (traces []*Trace, rest []string, note st
 				continue
 			}
 			traces = append(traces, &Trace{Path: p, Err: decode.AsUnknown(err)})
-		case info.IsDir() || o.Separate:
+		case info.IsDir(), o.Separate, isRenamedState(p):
 			folders = append(folders, diskTrace(o.Servers[p], p))
 		case segments[filepath.Dir(p)] != nil:
 			t := segments[filepath.Dir(p)]
@@ -66,7 +66,9 @@ func (o *Options) disks(paths []string) (traces []*Trace, rest []string, note st
 			traces = append(traces, t)
 			continue
 		}
-		if d.Node == metadatalog.Mirrored && d.Cluster != "" && c.disk(d.Node) != nil { // it was fetched at another time, or from another leader
+		isFetched := d.Node == metadatalog.Mirrored && d.Cluster != "" // at another time, or from another leader
+		isUnnamed := d.HasOnlyState() && d.Cluster == ""               // the folders of all nodes may have one name
+		if (isFetched || isUnnamed) && c.disk(d.Node) != nil {
 			d.Node += fmt.Sprint("#", len(c.Disks)+1)
 		}
 		// A second disk of the same node is checked separately.
@@ -80,6 +82,12 @@ func (o *Options) disks(paths []string) (traces []*Trace, rest []string, note st
 		c.Disks = append(c.Disks, d)
 	}
 	return traces, rest, note
+}
+
+// isRenamedState reports whether a file of a metadata log is quorum-state under another name. Its neighbours are then of other nodes.
+func isRenamedState(path string) bool {
+	f, err := metadatalog.Look(path)
+	return err == nil && f.HasOnlyState() && filepath.Base(path) != "quorum-state"
 }
 
 // diskTrace makes a trace from a node's folder or from some of its segments. A non-empty name overrides the node id.
@@ -110,8 +118,10 @@ func (t *Trace) disk(node string) *metadatalog.Folder {
 	return nil
 }
 
-// IsPartition reports whether a folder is read as one unit: a Kafka metadata log or a partition.
-func IsPartition(path string) bool { return metadatalog.Is(path) || logdir.Is(path) }
+// IsPartition reports whether a folder is read as one unit: a Kafka metadata log, a partition, or a disk that has neither.
+func IsPartition(path string) bool {
+	return metadatalog.Is(path) || logdir.Is(path) || isFormatted(path)
+}
 
 // wasRemovedByBroker reports whether something that was listed in a broker's log directory is gone, as after a topic is deleted.
 func wasRemovedByBroker(path string) bool {

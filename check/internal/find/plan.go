@@ -16,22 +16,25 @@ import (
 func (o *Options) plan(files []file) (traces []*Trace, note string, err error) {
 	byPath := map[string]file{}
 	var texts []kafka.Text
-	var paths []string
+	var paths, formatted []string
 	for _, f := range files {
 		_, twice := byPath[f.Path]
 		byPath[f.Path] = f
-		if f.kafkaKind == kafka.Other {
+		switch {
+		case isFormatted(f.Path):
+			formatted = append(formatted, f.Path)
+		case f.kafkaKind == kafka.Other:
 			paths = append(paths, f.Path)
-		} else if !twice {
+		case !twice:
 			texts = append(texts, kafka.NewText(f.File, f.kafkaKind, o.Servers[f.Path]))
 		}
 	}
 	found, paths := o.partitions(paths)
 	// Kafka's data is attached last, when the traces for the logs exist.
-	if len(found)+len(texts) > 0 {
+	if len(found)+len(texts)+len(formatted) > 0 {
 		defer func() {
 			if err == nil {
-				traces = o.attachTexts(texts, o.attach(found, traces))
+				traces = o.attachTexts(texts, attachFormatted(formatted, o.attach(found, traces)))
 			}
 		}()
 	}

@@ -19,7 +19,7 @@ type Trace struct {
 	Path       string // of a single file; "-" is standard input
 	Servers    []*roster.Server
 	Disks      []*metadatalog.Folder // one for each node
-	Replicas   *kafka.Data           // the partitions that Disks manage, whichever trace checks them; may be nil
+	Replicas   *kafka.Data           // the partitions whose replicas the report shows, whichever trace checks them; may be nil
 	Data       *kafka.Data           // partitions that belong to the same cluster; nil if there are none
 	ServerData *datacheck.Evidence   // data folders, backups and status output of the same cluster; nil if there are none
 	History    *history.History      // of the cluster's clients; nil if there is none

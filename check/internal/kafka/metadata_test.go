@@ -39,3 +39,24 @@ func TestDefaultPolicy(t *testing.T) {
 		require.Equal(t, want, readMetadata(nil, []*logdir.Partition{part}).compacts, name)
 	}
 }
+
+// TestRestartedLeader: only a replica that has kept running in the ISR is sure to have every committed record.
+func TestRestartedLeader(t *testing.T) {
+	for name, c := range map[string]struct {
+		leaders   []int32 // of the epochs from 1 on
+		registers int     // the broker that does so after them
+		want      bool
+	}{
+		"a failover":                 {[]int32{2}, 3, false},
+		"the partition was offline":  {[]int32{-1, 2}, 3, true},
+		"the leader registers again": {[]int32{2}, 2, true},
+	} {
+		s, now := readMetadata(nil, nil), map[partitionID]*leading{}
+		s.elect(now, &metadata.Record{Type: metadata.Partition, Leader: 1, Isr: metadata.Ids{Known: true, List: []int32{1, 2}}}, report.Position{})
+		for _, leader := range c.leaders {
+			s.elect(now, &metadata.Record{Type: metadata.PartitionChange, Leader: leader}, report.Position{})
+		}
+		s.restart(now, c.registers)
+		require.Equal(t, c.want, s.mayHaveRestarted(partitionID{}, 0, uint64(len(c.leaders))), name)
+	}
+}

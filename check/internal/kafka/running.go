@@ -13,14 +13,15 @@ import (
 // scanCurrent is [copies.scan], which it repeats for as long as a listed segment is gone before it is read. It returns nil if no
 // copy is left.
 func (c *copies) scanCurrent(known *clusterMetadata) *outcome {
-	for len(c.parts) > 0 {
-		o := c.scan(known)
+	for now := c; len(now.parts) > 0; now = now.listedAgain() {
+		o := now.scan(known)
 		isSound := o.damaged == nil && o.uncompared == nil && len(o.Breaches) == 0
-		if isSound || !slices.ContainsFunc(c.parts, hasLostSegment) {
+		if isSound || !slices.ContainsFunc(now.parts, hasLostSegment) {
+			c.logs.Store(new(o.held))
 			return o
 		}
-		c = c.listedAgain()
 	}
+	c.logs.Store(new([]held))
 	return nil
 }
 

@@ -1,8 +1,10 @@
 package kafkatest
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -146,4 +148,21 @@ func (c *combined) consume() error {
 		}
 	}
 	return nil
+}
+
+// dropBrokerRole changes server.properties as `tracecheck survivors` says, and keeps the old settings in memory.
+func (n *Node) dropBrokerRole() error {
+	changed := *n
+	changed.settings = maps.Clone(n.settings)
+	changed.settings["process.roles"], changed.settings["listeners"] = "controller", "CONTROLLER://"+n.address()
+	return changed.configure()
+}
+
+// restoreBrokerRole restarts a combined node that runs as a controller only, and waits until its broker is unfenced.
+func (n *Node) restoreBrokerRole() error {
+	properties, err := os.ReadFile(n.file("server.properties"))
+	if err != nil || n.forClients == "" || bytes.Contains(properties, []byte(n.forClients)) {
+		return err
+	}
+	return steps(do(n.Stop), n.configure, up(n))
 }

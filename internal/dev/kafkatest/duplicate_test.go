@@ -24,7 +24,7 @@ func duplicateID(t *testing.T, r Release, c *checker) {
 				func() error { return p.Format(twin, true) }, twin.Start,
 				func() error { return twin.AwaitLog(0, "DUPLICATE_BROKER_REGISTRATION") },
 				func() error { return Await("the second broker to give up", func() bool { return !twin.Running() }) },
-				o.expectsDamage, o.repairsAsPrinted, o.takesWrites("single"), o.takesWrites("double"),
+				o.expectsDamage, o.repairs, o.takesWrites("single"), o.takesWrites("double"),
 			)
 		})
 	})
@@ -58,9 +58,9 @@ func (o *outage) expectsDamage() error {
 	return nil
 }
 
-// repairsAsPrinted does what the report says: a clean election, or a restart of the broker whose replicas are in the other's directory.
-func (o *outage) repairsAsPrinted() error {
-	if says(o.report, "restart that broker") {
+// repairs removes the cause that the report names: a clean election, or a restart of the broker whose replicas are in the other's directory.
+func (o *outage) repairs() error {
+	if says(o.report, "a log directory of broker 2 has failed") {
 		return steps(do(o.Two.Stop), up(o.Two))
 	}
 	for _, name := range regexp.MustCompile(`(single|double)-(\d)`).FindAllStringSubmatch(offlineIn.FindString(o.report), -1) {

@@ -77,8 +77,8 @@ func TestKafka(t *testing.T) {
 		run("hanging", func(t *testing.T) { hanging(t, r, checker) })
 		run("unclean", func(t *testing.T) { unclean(t, r, checker) })
 		run("offline", func(t *testing.T) { offline(t, r, checker) })
-		run("stop-orders", func(t *testing.T) { stopOrders(t, r, checker) })
-		run("no-safe-order", func(t *testing.T) { noSafeOrder(t, r, checker) })
+		run("power-cut", func(t *testing.T) { powerCut(t, r, checker) })
+		run("lost-login", func(t *testing.T) { lostLogin(t, r, checker) })
 		run("lost-quorum", func(t *testing.T) { lostQuorum(t, r, checker) })
 		run("writes", func(t *testing.T) { healthAndWrites(t, r, checker) })
 		run("duplicate-id", func(t *testing.T) { duplicateID(t, r, checker) })
@@ -121,8 +121,8 @@ func cacheFolder(t *testing.T) string {
 	return filepath.Join(user, "tracecheck", "kafka")
 }
 
-// ofPartitions are the scenarios in which partitions go offline. They are played together with the accidents of the quorum.
-var ofPartitions = []string{"stop-orders", "no-safe-order", "lost-quorum", "writes", "duplicate-id"}
+// ofBrokers are the scenarios in which brokers fail their clients. They are played together with the accidents of the quorum.
+var ofBrokers = []string{"power-cut", "lost-login", "lost-quorum", "writes", "duplicate-id"}
 
 // chosen reports whether the i-th version plays a scenario.
 func chosen(name string, i int) bool {
@@ -131,7 +131,7 @@ func chosen(name string, i int) bool {
 		return true
 	case *scenarios != "":
 		return slices.Contains(strings.Split(*scenarios, ","), name)
-	case slices.ContainsFunc(accidents, func(a accident) bool { return a.name == name }), slices.Contains(ofPartitions, name):
+	case slices.ContainsFunc(accidents, func(a accident) bool { return a.name == name }), slices.Contains(ofBrokers, name):
 		return *withAccidents
 	case i == 0:
 		return slices.Contains([]string{"tour", "snapshots", "consumer-group", "unclean", "failover"}, name)

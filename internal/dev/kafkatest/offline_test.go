@@ -15,7 +15,7 @@ import (
 	"github.com/segmentio/kafka-go"
 )
 
-// An outage is a pair whose partitions go offline in each way, and come back by the step that tracecheck prints.
+// An outage is a pair whose partitions go offline in each way, and come back.
 type outage struct {
 	*Pair
 	checker *checker
@@ -38,7 +38,7 @@ func (o *outage) failDirectory() error {
 	second, aside := o.Two.file("second"), o.Two.file("aside")
 	o.Two.Stop()
 	o.Two.settings["log.dirs"] += "," + second
-	const cause = `disk-0 has been offline since .* on broker 2, whose log directory failed at offset \d+.*repair the log directory of broker 2`
+	const cause = `disk-0 has been offline since .* on broker 2, whose log directory failed at offset \d+`
 	return steps(
 		o.Two.configure,
 		o.tool("kafka.tools.StorageTool", "format", "--ignore-formatted", "--cluster-id", o.ID, "--config", o.Two.file("server.properties")),
@@ -64,7 +64,7 @@ func (o *outage) isAssigned() bool {
 func (o *outage) shutDown() error {
 	err := steps(
 		o.topic("single", "3"), o.topic("cleared", "3"), o.takesWrites("single"), do(o.Three.Stop),
-		o.expect(`cleared-0 and single-0 have been offline since .* on broker 3, which shut down at offset \d+.*bring broker 3 back`),
+		o.expect(`cleared-0 and single-0 have been offline since .* on broker 3, which shut down at offset \d+`),
 	)
 	if err != nil {
 		return err
@@ -75,8 +75,9 @@ func (o *outage) shutDown() error {
 	return steps(
 		o.tool("org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", o.Two.address(), "--alter", "--topic", "cleared", "--add-config", "min.insync.replicas=2"),
 		up(o.Three), o.takesWrites("single"),
-		o.expect(`cleared-0 has been offline since .*\(ELR\) were cleared at offset \d+.*only an unclean election .*It would be elected`),
-		o.electAsPrinted, o.takesWrites("cleared"),
+		o.expect(`cleared-0 has been offline since .*\(ELR\) were cleared at offset \d+.*elects no leader by itself`),
+		o.tool("org.apache.kafka.tools.LeaderElectionCommand", "--bootstrap-server", o.Two.address(), "--election-type", "unclean", "--topic", "cleared", "--partition", "0"),
+		o.takesWrites("cleared"),
 	)
 }
 
@@ -85,7 +86,7 @@ func (o *outage) crash() error {
 	return steps(
 		o.topic("loose", "3:2", "--config", "unclean.leader.election.enable=true"), do(o.Two.Stop), o.takesWrites("loose"),
 		do(o.Three.Kill), up(o.Two),
-		o.expect(`single-0 have been offline since .* on broker 3, which was fenced at offset \d+.*copy the data of broker 3, .*bring broker 3 back`),
+		o.expect(`single-0 have been offline since .* on broker 3, which was fenced at offset \d+.*only the disks can tell`),
 		o.expect(`loose-0 had an unclean election: broker 2 became leader`),
 		up(o.Three), o.takesWrites("single"), o.takesWrites("cleared"),
 	)
@@ -117,15 +118,6 @@ func (o *outage) takesWrites(topic string) func() error {
 			return err == nil && answer.Error == nil
 		})
 	}
-}
-
-func (o *outage) electAsPrinted() error {
-	command := regexp.MustCompile(`kafka-leader-election (.*? --partition \d+)`).FindStringSubmatch(o.report)
-	if command == nil {
-		return fmt.Errorf("%w: no command in %s", errNotRead, o.report)
-	}
-	args := strings.Fields(strings.ReplaceAll(command[1], "BROKER:9092", o.Two.address()))
-	return o.tool("org.apache.kafka.tools.LeaderElectionCommand", args...)()
 }
 
 // told matches what an address and a disk must both say.

@@ -170,7 +170,7 @@ func (q *controllers) follow(a answer) (string, error) {
 			for _, n := range q.Controllers {
 				err = errors.Join(err, n.dropBrokerRole())
 			}
-		case strings.Contains(step, "Start the brokers only by"): // no replica is stale here; lostQuorum follows the plan for those
+		case strings.Contains(step, "Before any broker starts"): // no replica is stale here
 			for _, n := range q.Controllers {
 				err = errors.Join(err, n.restoreBrokerRole())
 			}

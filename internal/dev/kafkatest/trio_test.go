@@ -102,7 +102,7 @@ func (o *trio) readsBack() error {
 			return err
 		}
 		if lost := slices.DeleteFunc(slices.Clone(want), func(v string) bool { return slices.Contains(read, v) }); len(lost) > 0 {
-			return fmt.Errorf("%w: %s has lost %v after these steps:\n%s", errNotRead, topic, lost, o.report)
+			return fmt.Errorf("%w: %s has lost %v", errNotRead, topic, lost)
 		}
 	}
 	return nil
@@ -122,14 +122,23 @@ func (o *trio) readUntil(topic, last string) (read []string, err error) {
 	return read, ctx.Err()
 }
 
-// A standing is the health of a report, with its counts and steps.
+// A standing is the health of a report, with its counts and its table.
 type standing struct {
 	Health     string
 	Partitions struct {
 		counts
 		UnderMinIsr int
-		Steps       []string
 	}
+	PartitionsInDoubt []struct {
+		Partitions []struct{ Topic string }
+		Replicas   []replica
+	}
+}
+
+type replica struct {
+	Broker, LastEpoch int
+	EndOffset         *int
+	Directory, Holds  string
 }
 
 type counts struct{ Total, Offline, UnderReplicated, BrokersWithOfflineLogDirectory int }
@@ -173,22 +182,4 @@ func (o *trio) stops(id int, crashes bool) func() error {
 		o.brokers[id].Kill()
 		return Await("a fenced broker", func() bool { return fencings() > before })
 	}
-}
-
-// setsAt returns a step that changes a configuration through the controller, which needs no broker.
-func (o *trio) setsAt(setting string, entity ...string) func() error {
-	return o.kafkaTool("kafka-configs", append([]string{"--bootstrap-controller", o.Controllers[0].address(), "--alter", "--add-config", setting}, entity...)...)
-}
-
-// kafkaTool returns a step that runs a tool by the name of its script.
-func (o *trio) kafkaTool(name string, args ...string) func() error {
-	classes := map[string]string{
-		"kafka-configs":             "org.apache.kafka.tools.ConfigCommand",
-		"kafka-leader-election":     "org.apache.kafka.tools.LeaderElectionCommand",
-		"kafka-reassign-partitions": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
-	}
-	if o.release.reload4j() {
-		classes["kafka-configs"] = "kafka.admin.ConfigCommand"
-	}
-	return o.tool(classes[name], args...)
 }

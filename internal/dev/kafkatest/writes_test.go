@@ -32,10 +32,6 @@ func healthAndWrites(t *testing.T, r Release, c *checker) {
 				_ = follower.Wait() // it was killed
 			}
 		}()
-		plan := "no order of starts is known to be safe" // both are eligible, and a broker does not show which has crashed
-		if r.reload4j() {
-			plan = "Broker 3 must not start first"
-		}
 		o.Three.Stop()
 		o.Three.settings["log.dirs"] += "," + second
 		return steps(
@@ -49,7 +45,7 @@ func healthAndWrites(t *testing.T, r Release, c *checker) {
 
 			o.stops(3, true), o.stands(four, "degraded", counts{Total: 2, UnderReplicated: 2}, 1), o.announces("2 of 2 partitions are under-replicated"),
 			o.stops(2, false), o.stands(four, "down", counts{Total: 2, Offline: 2}, 2), o.announces("The cluster is down"),
-			o.follows(four, plan), o.stands(four, "works", counts{Total: 2}, 0), o.announces("The cluster works"),
+			o.announces("the disks can tell"), up(o.Two), up(o.Three), o.stands(four, "works", counts{Total: 2}, 0), o.announces("The cluster works"),
 
 			o.failsDirectory(second), o.announces("has a failed log directory"),
 			o.stops(3, false),

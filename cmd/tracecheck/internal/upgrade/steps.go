@@ -118,6 +118,9 @@ var Steps = []freeze.Step{
 	// An empty field of a command no longer counts. A hash cannot be converted, so a resumed check goes on hashing as it began.
 	{Type: "internal/ownlog/plain.contents", Do: func(n *freeze.Node) { n.Fields["keepsEmpty"] = freeze.Bool(true) }},
 	{Type: "internal/ownlog/recording.group", Do: copiesOfForms},
+
+	// No advice depends on who has led a partition last.
+	freeze.Drop("spec/metadata.offline", "lastLeader"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
