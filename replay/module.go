@@ -82,6 +82,9 @@ func (c *Checker) askCore(t *trial, a *spec.Action) {
 	if slices.Contains(t.first.Unproved, "wiped-server") {
 		c.refuseState(t, t.core.Stop(a.Ref, "it does not describe a removed server that comes back empty"))
 	}
+	if slices.Contains(t.first.Unproved, "leader-resumes") {
+		c.refuseState(t, t.core.Stop(a.Ref, "it does not describe a leader that resumes its term after a restart"))
+	}
 	c.refuseState(t, t.core.Line(a))
 }
 

@@ -40,7 +40,7 @@ func (r *Report) ofModule() string {
 	refusal := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.Rule == own.Rules[0] })
 	switch {
 	case m == nil:
-		return r.agreementOfCore()
+		return r.opinionOnPass()
 	case refusal >= 0 && r.Findings[refusal].Unless != "":
 		return fmt.Sprintf("; %s and the built-in machine disagree about %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case refusal >= 0:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
@@ -53,25 +54,22 @@ func (r *Report) moduleDocument() *moduleDocument {
 	return d
 }
 
-// agreementOfCore returns the end of the headline for a pass that the second opinion confirms, or "".
-func (r *Report) agreementOfCore() string {
+// opinionOnPass returns the second opinion as the end of the headline. It is "" unless the trace has one, and conforms.
+func (r *Report) opinionOnPass() string {
 	m := r.Summary.SecondOpinion
 	if m == nil || r.Summary.Verdict != replay.Conforms {
 		return ""
 	}
 	if outcome, _ := outcomeOf(m); outcome != moduleAllows {
-		return ""
+		return "; " + m.Name + " " + r.opinionOn(m, 0)
 	}
 	return fmt.Sprintf("; all %s are allowed by %s", prose.Plural(m.Allowed, "step"), m.Name)
 }
 
-// secondOpinion writes the row of any other second opinion. Among many traces, a pass gets it only for a refusal.
-func (w *writer) secondOpinion(r *Report, o TextOptions) {
+// secondOpinion writes the row of any other second opinion.
+func (w *writer) secondOpinion(r *Report) {
 	m := r.Summary.SecondOpinion
-	if m == nil || r.agreementOfCore() != "" {
-		return
-	}
-	if r.Short(o) && len(m.Refused) == 0 {
+	if m == nil || r.Summary.Verdict == replay.Conforms {
 		return
 	}
 	w.field("module", 100, m.Name+" "+r.opinionOn(m, r.firstViolationAt()))
@@ -89,7 +87,7 @@ func (r *Report) firstViolationAt() spec.Ref {
 
 // opinionOn says what a module has made of a trace, and of the line of a violation, which may be 0.
 func (r *Report) opinionOn(m *replay.Module, violation spec.Ref) string {
-	const more = "; --spec raft says more"
+	const more = " (--spec raft says more)"
 	line := func(at spec.Ref) string { return r.at(r.Place(at)) }
 	switch outcome, at := outcomeOf(m); {
 	case slices.Contains(m.Refused, violation):
@@ -99,7 +97,8 @@ func (r *Report) opinionOn(m *replay.Module, violation spec.Ref) string {
 	case outcome == moduleRefuses:
 		return "refuses " + line(at) + ", which changes no verdict" + more
 	case m.Stop.Ref != 0:
-		return "stops at " + line(at) + ": " + m.Stop.Why + more
+		why, _, _ := strings.Cut(m.Stop.Why, ";") // without its advice
+		return "stops at " + line(at) + ": " + why + more
 	case m.Unchecked:
 		return "has judged only " + prose.Plural(m.Allowed, "step") + more
 	case violation != 0:

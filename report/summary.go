@@ -26,7 +26,6 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 			w.data(r, false) // "was anything lost?" deserves an answer even then
 		}
 		w.aspect("guessed", r.guessed(r.guessedLinks(), 1)...)
-		w.secondOpinion(r, o)
 		notable := r.Notable()
 		w.unexplained(r, notable[:min(len(notable), 1)])
 		return w.err
@@ -68,7 +67,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.data(r, true)
 	w.unreadData(r)
 	w.history(r)
-	w.secondOpinion(r, o)
+	w.secondOpinion(r)
 	if hasTable {
 		w.passTable(r, o, isAdvised || r.Health.Headline() != "")
 		return w.err
