@@ -34,7 +34,7 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 		c.judged[r].Assumed += tallies[i].Assumed
 	}
 	for _, b := range breaches {
-		if !c.hidden[b.Rule] {
+		if !c.hide(b.Rule) {
 			c.judged[b.Rule].Broken++
 			f := &Finding{Breach: b, strength: proven}
 			f.About = cmp.Or(b.About, about)

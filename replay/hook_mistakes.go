@@ -30,8 +30,20 @@ func (t *trial) countSinceRestart(a *spec.Action) {
 	}
 }
 
+// skipsCandidacy reports whether a state breaks a rule because no state shows the candidacy before it. A candidacy is short, so
+// a recorder on a timer misses it first.
+func skipsCandidacy(r *spec.Rule, a *spec.Action) bool {
+	switch r {
+	case spec.RoleGraph:
+		return a.Kind == spec.BecomeLeader
+	case spec.TermHasCause, spec.TermIncrements, spec.GrantAnswersRequest:
+		return a.After.VotedFor != spec.Nil
+	}
+	return false
+}
+
 // blameHook begins the help of a finding with the mistakes of the hook that would explain it.
-func (t *trial) blameHook(f *Finding) {
+func (t *trial) blameHook(f *Finding, a *spec.Action) {
 	var causes []string
 	if _, isNear := t.suspected[f.Server]; isNear && !slices.Contains(ofAllInstances, f.Rule) {
 		causes = append(causes, fmt.Sprintf("if a killed instance of %s was still recorded, stop that when the test kills it", t.group.NameOf(f.Server)))
@@ -39,8 +51,18 @@ func (t *trial) blameHook(f *Finding) {
 	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
 		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
 	}
-	if f.strength == ifComplete {
+	t.skipsSteps = t.skipsSteps || f.strength == ifComplete && skipsCandidacy(f.Rule, a)
+	switch {
+	case f.strength != ifComplete:
+	case t.skipsSteps:
 		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
+	case f.Rule == spec.FollowerCommitTold:
+		causes = append(causes, "if the leader's state has that commit index only later, record it before another thread can read it")
+	case f.Rule == spec.TermHasCause:
+		causes = append(causes, "if the test forges a message or a state, do not record that test")
+	}
+	if f.Rule == spec.StepDownOnAppend && a.Kind == spec.Observe {
+		causes = append(causes, "if it is in a pre-vote, or is about to raise its term, record it as a follower")
 	}
 	if countsVoters := f.Rule == spec.ElectionQuorum || f.Rule == spec.CommitQuorum; countsVoters && t.shown.claims&spec.HasConfig == 0 {
 		causes = append(causes, `if the voters change, add "config" to each state`)

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -39,22 +40,31 @@ func (c *Checker) remember(t *trial, a *spec.Action) {
 	t.history.actions = append(t.history.actions, kept)
 }
 
-// retry replays the actions of before, and reports whether those of then break no rule after them.
-func (c *Checker) retry(g *spec.Group, before, then []spec.Action) bool {
-	r := newReading(g, spec.NothingMissing)
-	r.Brief = true
-	for _, a := range before {
-		r.Step(&a)
-		r.observe()
-	}
-	for _, a := range then {
-		r.Step(&a)
-		r.observe()
-		if slices.ContainsFunc(r.Breaches, func(b *spec.Breach) bool { return !c.hidden[b.Rule] }) {
-			return false
+// retry replays the actions of before, and yields the lines among those of then that break a rule after them.
+func (c *Checker) retry(g *spec.Group, before, then []spec.Action) iter.Seq[spec.Ref] {
+	return func(yield func(spec.Ref) bool) {
+		r := newReading(g, spec.NothingMissing)
+		r.Brief, r.Hidden = true, c.hiddenIDs
+		for _, a := range before {
+			r.Step(&a)
+			r.observe()
+		}
+		for _, a := range then {
+			r.Step(&a)
+			r.observe()
+			if slices.ContainsFunc(r.Breaches, func(b *spec.Breach) bool { return !c.hidden[b.Rule] }) && !yield(a.Ref) {
+				return
+			}
 		}
 	}
-	return true
+}
+
+// firstOf returns the first of some lines, or 0.
+func firstOf(lines iter.Seq[spec.Ref]) spec.Ref {
+	for ref := range lines {
+		return ref
+	}
+	return 0
 }
 
 // excuse returns the send of a message whose arrival makes the current line legal, or the zero Mark. It tries first the
@@ -70,7 +80,7 @@ func (c *Checker) excuse(t *trial, relied spec.Mark) spec.Mark {
 	for _, send := range unreceived(before, line.Server, relied.Ref) {
 		receipt := spec.Action{Kind: spec.Receive, Group: line.Group, Server: line.Server, Ref: line.Ref - 1, Message: send.Message, Entries: send.Entries}
 		receipt.Message.Has &^= spec.MsgLeaderMatch
-		if c.retry(t.group, before, []spec.Action{receipt, line}) {
+		if firstOf(c.retry(t.group, before, []spec.Action{receipt, line})) == 0 {
 			return spec.Mark{Ref: send.Ref}
 		}
 	}
@@ -128,24 +138,53 @@ func variants(p spec.Profile) (all []variant) {
 	return all
 }
 
-// noteProfile names a key of the profile with which a trace has no finding. It only advises: the key may just as well
-// describe the bug.
+// settingsOfStates are the variants that libraries with recorded states have. The others are about messages, or would only
+// switch a rule off.
+var settingsOfStates = []string{`"configOnApply":true`, `"configOnApply":false`, `"countsByFormerConfig":true`, `"commitMayFall":true`}
+
+// noteProfile names a key of the profile with which the first finding goes away, and no new one comes. It only advises: the key
+// may just as well describe the bug.
 func (c *Checker) noteProfile(t *trial, s *Summary) {
+	faultyUnder := func(p spec.Profile) iter.Seq[spec.Ref] {
+		g := *t.group
+		g.Profile = p
+		return c.retry(&g, nil, t.history.actions)
+	}
 	if t.hasKnownFault {
 		return
 	}
+	faulty := slices.Collect(faultyUnder(t.group.Profile))
+	if faulty == nil { // the findings are about calls, or come after the history
+		return
+	}
 	for _, v := range variants(t.group.Profile) {
-		g := *t.group
-		g.Profile = v.profile
-		if !c.retry(&g, nil, t.history.actions) {
+		if t.group.OfStates && !slices.Contains(settingsOfStates, v.setting) {
 			continue
 		}
-		what := "this trace has no finding"
-		if !t.history.whole {
+		var what string
+		switch first := firstOf(faultyUnder(v.profile)); {
+		case first == 0 && t.history.whole:
+			what = "this trace has no finding"
+		case first == 0:
 			what = fmt.Sprintf("the first %d steps have no finding", len(t.history.actions))
+		case t.group.OfStates && isSubsequence(faultyUnder(v.profile), faulty[1:]):
+			what = "the first finding goes away"
+		default:
+			continue
 		}
 		s.note("profile", fmt.Sprintf("%s with %s in the profile of its header. Set that only if your Raft does this on purpose, because then %s",
 			what, v.setting, v.givesUp))
 		return
 	}
+}
+
+func isSubsequence(lines iter.Seq[spec.Ref], of []spec.Ref) bool {
+	for ref := range lines {
+		at := slices.Index(of, ref)
+		if at < 0 {
+			return false
+		}
+		of = of[at:]
+	}
+	return true
 }

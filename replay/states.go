@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
@@ -24,6 +25,8 @@ type recordedStates struct {
 	beginning          beginningOfRun
 	isMisplaced        bool     // a state has broken a rule, and the line that allows it may have the same time
 	followsRestartLine bool     `state:"-"` // of the current state
+	isDeclaredComplete bool     // by the user, beside what the header says
+	skipsSteps         bool     // a finding has shown the result of an election without its beginning
 	hasLostLine        bool     // the run is no longer whole
 	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none
 	hasChanges         bool     // an entry has shown the configuration that it sets
@@ -80,6 +83,7 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 			t.replies.From(spec.ID(id+1), t.first.MaxTerm)
 		}
 	}
+	t.isDeclaredComplete = c.groups.Complete
 	t.countSinceRestart(a)
 	if a.Kind == spec.Restart && t.besideCalls && !t.announced.Has(a.Server) {
 		t.counter().Call(a, &spec.Call{Restart: true})
@@ -109,17 +113,23 @@ func (c *Checker) compareState(t *trial, a *spec.Action) {
 }
 
 // compareReplies counts the replies of the last calls towards the majorities of the states, and compares them with those.
-func (c *Checker) compareReplies(t *trial) {
+// flags are those of the current line.
+func (c *Checker) compareReplies(t *trial, flags spec.ActionFlags) {
 	for _, r := range t.messageCheck.Agreements() {
 		if t.replies == nil || c.gaps > 0 || t.hasLostLine {
 			break
 		}
-		if !r.IsHeartbeat {
+		if r.IsRequest {
+			c.judgeSender(t, &r, flags)
+			continue
+		}
+		isPreVote := t.hasOneOrder() && t.replies.TakesForPreVote(&r)
+		if !r.IsHeartbeat && !isPreVote {
 			reply := spec.Message{Type: spec.AppendEntriesResponse, From: r.From, To: r.To, Term: r.Term, Match: r.Match}
 			if r.IsVote {
 				reply.Type = spec.RequestVoteResponse
 			}
-			t.first.Step(&spec.Action{Kind: spec.Receive, Group: t.index, Server: r.To, Ref: r.Ref, Message: reply, Own: countedReply})
+			t.first.Step(&spec.Action{Kind: spec.Receive, Group: t.index, Server: r.To, Ref: r.Ref, Message: reply, Own: besideStates})
 			t.core.reply(&r)
 		}
 		t.replies.Reply(r, t.first.Book)
@@ -127,8 +137,51 @@ func (c *Checker) compareReplies(t *trial) {
 	}
 }
 
-// countedReply marks the action that tells the machine of a reply.
-var countedReply = &spec.Call{}
+// besideStates marks the action that tells the machine of a call.
+var besideStates = &spec.Call{}
+
+// hasOneOrder reports whether the states and the calls are read in the order in which they were written.
+func (t *trial) hasOneOrder() bool { return !t.group.Apart && !t.group.Recording.CallsBeside }
+
+// judgeSender compares the first request of a supposed leader with the states so far. flags are those of its line.
+func (c *Checker) judgeSender(t *trial, r *msgcheck.Agreement, flags spec.ActionFlags) {
+	if !t.hasOneOrder() {
+		return
+	}
+	request := spec.Message{Type: spec.AppendEntriesRequest, Has: spec.MsgTerm, From: r.From, To: r.To, Term: r.Term}
+	a := &spec.Action{Kind: spec.Send, Flags: flags, Group: t.index, Server: r.From, Ref: r.Ref, Message: request, Own: besideStates}
+	t.first.Step(a)
+	t.first.observe()
+	t.found = t.found[:0]
+	for _, b := range t.first.Breaches {
+		t.found = append(t.found, verdictOf{Breach: b, strength: ifMessages})
+	}
+	c.judge(t, a)
+}
+
+// placeCallFindings moves each finding about a call before those about later lines. Calls are judged late, since they may be
+// written in any order.
+func (c *Checker) placeCallFindings() {
+	for i, f := range c.findings {
+		if !f.isOfCall {
+			continue
+		}
+		t := c.trials[f.Group]
+		isOneFile := t.hasOneOrder() && !t.group.Conventions.Holds(conventions.InOrder)
+		at := slices.IndexFunc(c.findings[:i], func(other *Finding) bool {
+			isLater := other.Term > f.Term // the positions in two files cannot be compared
+			if isOneFile {
+				isLater = other.Ref > f.Ref
+			}
+			return other.Group == f.Group && isLater
+		})
+		if at >= 0 {
+			copy(c.findings[at+1:], c.findings[at:i])
+			c.findings[at] = f
+			f.After = slices.ContainsFunc(c.findings[:at], func(other *Finding) bool { return other.Group == f.Group && other.Server == f.Server })
+		}
+	}
+}
 
 func (c *Checker) listReplies(t *trial) {
 	for _, found := range t.replies.Take() {

@@ -110,6 +110,7 @@ type Note struct {
 // Finish returns the outcome. The Checker must not be used afterwards.
 func (c *Checker) Finish() *Summary {
 	s := &Summary{Actions: c.actions, Account: c.ledger.Account(), Disks: c.disks}
+	c.noteHidden(s)
 	shows := spec.Facts(0)
 	mixed := false
 	var live []*trial
@@ -234,7 +235,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 		t.noteCalls(s)
 	}
 	switch {
-	case t.calls, !t.group.Recorded, t.accused == aboutTrace:
+	case t.calls, !t.group.Recorded && !t.group.OfStates, t.accused == aboutTrace:
 	case len(t.history.actions) > 0 && t.lines.guesses() == nil:
 		c.noteProfile(t, s)
 	}
@@ -292,6 +293,7 @@ func (c *Checker) covered(s *Summary, cov Coverage) (verified uint64) {
 //
 // Until now each strength had its own limit, because a later line might have withdrawn the weaker violations.
 func (c *Checker) settle(s *Summary) {
+	c.placeCallFindings()
 	violations := 0
 	for _, f := range c.findings {
 		if f.strength != aboutTrace && f.strength != proven {
@@ -304,7 +306,8 @@ func (c *Checker) settle(s *Summary) {
 			}
 			isWithdrawnByGuess := f.Withdrawn && t.lines.guesses() != nil
 			restsOnRows := t.rows != nil && f.RestsOn != nil
-			if isWithdrawnByGuess || restsOnRows {
+			restsOnStates := t.group.OfStates && f.RestsOn != nil && f.strength > ifOnce
+			if isWithdrawnByGuess || restsOnRows || restsOnStates {
 				f.Missing = spec.Mark{}
 				f.Unless = f.RestsOn[0].Unless
 			}

@@ -41,6 +41,25 @@ func (r *Report) Empty() bool {
 	return r.Incomplete == "" && r.Lines.Read == idle && r.Summary.Disks.Partitions == 0 && r.Held == nil && r.History == nil
 }
 
+// isIdle reports whether a trace has nothing to check, and nothing that went unread.
+func (r *Report) isIdle() bool { return r.Empty() || r.lacksOnlyElection() }
+
+// lacksOnlyElection reports whether the recording of a test is inconclusive only because it ends before anybody leads.
+func (r *Report) lacksOnlyElection() bool {
+	s := r.Summary
+	switch {
+	case !r.isOfTest() && s.TestResult == "":
+		return false
+	case r.hasRows(): // the mapping may lack the row of an election
+		return false
+	case s.Verdict != replay.Inconclusive, !s.Unanswered, r.Empty():
+		return false
+	case s.Open+s.Quality > 0, len(s.Left) > 0, r.Lines.Unrecognised > 0, r.Incomplete != "":
+		return false
+	}
+	return s.Elections == 0
+}
+
 // unreadable reports whether the trace could not be opened, or no adapter reads it.
 func (r *Report) unreadable() bool { return r.Incomplete != "" && r.Adapter == "" }
 
@@ -76,16 +95,16 @@ func (r *Report) failsOn(value string) bool {
 	return slices.Contains(strings.Split(r.FailOn, ","), value)
 }
 
-// deciding returns the reports that count for the exit status. Empty traces do not, unless the check is strict or all
-// are empty.
+// deciding returns the reports that count for the exit status. Idle traces do not, unless the check is strict or all
+// are idle.
 func deciding(rs []*Report) []*Report {
 	var rest []*Report
 	for _, r := range rs {
-		if !r.Empty() || r.Strict {
+		if !r.isIdle() || r.Strict {
 			rest = append(rest, r)
 		}
 	}
-	if rest == nil { // all are empty, and nothing was checked
+	if rest == nil { // nothing was checked
 		return rs
 	}
 	return rest

@@ -10,6 +10,7 @@ import (
 type fault struct {
 	proof    *Finding   // the one that says most
 	agreeing []*Finding // the others
+	sameStep []*Finding // the invariants that the step of the proof breaks too
 }
 
 // evidenceKind is where a finding was seen. The kinds that say more about a member's data come first.
@@ -47,7 +48,12 @@ func (r *Report) faults(findings []*Finding, o TextOptions) (all []fault) {
 		}
 	}
 	index := make(map[subject]int)
+	joinsSteps := r.isOfTest() && !o.Verbose // the scripts of operators look for the first line of each finding
 	for _, f := range findings {
+		if n := len(all); joinsSteps && endsInNewRule(all) && f.followsFrom(all[n-1].proof) {
+			all[n-1].sameStep = append(all[n-1].sameStep, f)
+			continue
+		}
 		of := subject{cmp.Or(r.deviant(f), f.answeredBy()), int(f.Group)}
 		if both := r.onlyDifference(findings, f.answeredBy()); both != nil && !differing[of] {
 			of = subject{r.deviant(both), int(both.Group)}
@@ -58,12 +64,25 @@ func (r *Report) faults(findings []*Finding, o TextOptions) (all []fault) {
 			index[of] = len(all)
 			all = append(all, fault{proof: f})
 		case f.evidenceKind() < all[k].proof.evidenceKind():
-			all[k] = fault{f, slices.Insert(all[k].agreeing, 0, all[k].proof)}
+			all[k].proof, all[k].agreeing = f, slices.Insert(all[k].agreeing, 0, all[k].proof)
 		default:
 			all[k].agreeing = append(all[k].agreeing, f)
 		}
 	}
 	return all
+}
+
+// endsInNewRule reports whether the last fault is the first of its rule. Only that one is written in full.
+func endsInNewRule(all []fault) bool {
+	last := len(all) - 1
+	return last >= 0 && slices.IndexFunc(all, func(x fault) bool { return x.proof.Rule == all[last].proof.Rule }) == last
+}
+
+// followsFrom reports whether f is about an invariant that the step of an earlier finding breaks too, with the same certainty.
+func (f *Finding) followsFrom(earlier *Finding) bool {
+	isSameStep := f.Step != "" && f.Ref == earlier.Ref && f.Group == earlier.Group
+	isOtherInvariant := f.Rule.Invariant() && f.Rule != earlier.Rule && f.evidenceKind() == inLog
+	return isSameStep && isOtherInvariant && f.class() == earlier.class()
 }
 
 // deviant returns the member whose data a violation shows to differ, or "" for any other finding.
@@ -106,6 +125,9 @@ func (f *Finding) answeredBy() string {
 
 // alsoRows returns a row for each other kind of evidence that agrees with the proof. Databases get one for each of their parts.
 func (x fault) alsoRows() (rows []string) {
+	for _, f := range x.sameStep {
+		rows = append(rows, f.class()+" "+f.Rule.ID+" "+f.Rule.Name+": "+f.labelled(f.Message))
+	}
 	told := map[evidenceKind]bool{x.proof.evidenceKind(): true}
 	for _, f := range x.agreeing {
 		kind, text := f.evidenceKind(), f.labelled(f.Message)

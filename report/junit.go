@@ -31,7 +31,7 @@ func (r *Report) testcase(skipEmpty bool) junit.Testcase {
 	c := junit.Testcase{Name: clean(r.Trace), Classname: "tracecheck", Time: "0"}
 	result := &junit.Result{Message: clean(headline(r)), Type: r.verdict(), Data: r.fullText()}
 	switch {
-	case r.Empty() && skipEmpty:
+	case r.isIdle() && skipEmpty:
 		c.Skipped = &junit.Result{Message: result.Message}
 	case r.Summary.Verdict == replay.Violation, r.Summary.Verdict == replay.Alarm, r.Summary.Verdict == replay.Loss && r.ExitCode() != 0, r.healthExitCode() == 1:
 		c.Failure = result

@@ -47,6 +47,7 @@ func (r *Report) Slim() *Report {
 		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict, Needs: r.Needs, Held: r.Held, History: r.History, Assumed: r.Assumed.MayHide(),
 		Summary: &replay.Summary{
 			Verdict: s.Verdict, Disks: s.Disks, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations, OwnRecorder: s.OwnRecorder, Unseen: s.Unseen,
+			Unanswered: r.lacksOnlyElection(), TestResult: s.TestResult,
 		},
 	}
 }
@@ -65,7 +66,11 @@ func shareAdapter(rs []*Report) bool {
 func overall(rs []*Report) string {
 	count := map[string]uint64{}
 	for _, r := range rs {
-		count[r.verdict()]++
+		if r.lacksOnlyElection() {
+			count["idle"]++
+		} else {
+			count[r.verdict()]++
+		}
 	}
 	var parts []string
 	for _, kind := range []struct{ verdict, one, more string }{
@@ -76,6 +81,7 @@ func overall(rs []*Report) string {
 		{string(replay.Inconclusive), "inconclusive", "inconclusive"},
 		{string(replay.DamagedInput), "damaged", "damaged"},
 		{"flawed", "flawed", "flawed"},
+		{"idle", "without an election", "without an election"},
 		{"empty", "empty", "empty"},
 	} {
 		switch n := count[kind.verdict]; n {

@@ -211,7 +211,7 @@ func Covered(out io.Writer, r *Report) error {
 // Limits returns the notes that say what was not checked in a trace of calls, and why.
 func (r *Report) Limits() []replay.Note {
 	return slices.DeleteFunc(slices.Clone(r.Summary.Notes), func(n replay.Note) bool {
-		return n.Topic != "voters" && !strings.HasPrefix(n.Text, "not found")
+		return n.Topic != "voters" && n.Topic != "hidden" && !strings.HasPrefix(n.Text, "not found")
 	})
 }
 

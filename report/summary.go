@@ -79,7 +79,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if s.Verdict == replay.Inconclusive && s.Unanswered && r.Setting != "" {
 		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
 	}
-	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && !f.hasOtherExplanation() })
+	mayLackLines := slices.ContainsFunc(r.Findings, r.isDecidedIfComplete)
 	mayBeComplete := !s.Records() && !s.Spoilt && r.Against == ""
 	if r.needsRows() {
 		w.rowsAsNextStep(r)
@@ -175,6 +175,19 @@ func FactNames(f spec.Facts) []string {
 		}
 	}
 	return names
+}
+
+// isDecidedIfComplete reports whether --complete would make a violation of a finding.
+func (r *Report) isDecidedIfComplete(f *Finding) bool {
+	switch {
+	case !f.Open, f.hasOtherExplanation(), f.Twice(), f.RestsOn != nil:
+		return false
+	case r.Groups == nil || int(f.Group) >= len(r.Groups.List):
+		return true
+	}
+	g := r.Groups.List[f.Group]
+	needsOrder := g.Apart && g.Implied != 0 // only clocks order its files
+	return !g.Complete && !g.Counted && !needsOrder
 }
 
 // hasOtherExplanation reports whether a finding would stay inconclusive even if no line were missing.

@@ -17,7 +17,7 @@ const (
 	Committed                  // Server has committed everything up to Tip, in Term
 	Applied                    // Server applied the entry at Tip; Hash of its contents if Known
 	Incarnated                 // Server restarted; if Known, as a new server that reuses the name
-	Sent                       // Server, as leader of Term, offers the entry at Tip to others
+	Sent                       // Server, as leader of Term, offers the entry at Tip to others; if Known, any Server shows that this leader has created entry Index
 	Disowned                   // Server shows that it never held the entry at Tip, which it has acknowledged in Term
 	StateShown                 // the state machine of Server, after applying up to Index, hashes to Hash
 	NumFacts

@@ -30,11 +30,17 @@ func (m *Machine) broken(r *Rule, s *server) *Breach {
 	}
 	b := m.NewBreach(r, s.id)
 	if !slices.Contains(m.leftOut, r) {
-		m.quiet = true
+		m.endChecks(r.ID)
 		m.Breaches = append(m.Breaches, b)
 	}
 	return b
 }
+
+// endChecks accepts the other claims of a line that has broken a rule, unless the user will not see that breach.
+func (m *Machine) endChecks(ruleID string) { m.quiet = m.quiet || !m.Hidden[ruleID] }
+
+// isFaulty reports whether the line has broken a rule, even a hidden one.
+func (m *Machine) isFaulty() bool { return m.quiet || len(m.Breaches) > 0 }
 
 // finish completes a breach. what describes the current line. fields are highlighted, and the lines that last set
 // them are added as evidence.

@@ -113,7 +113,9 @@ func (m *Machine) followsByStep(s *server, old, next *Config, sure bool) {
 // possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
 func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	switch {
-	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly():
+	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly(), s.configLags:
+		return true
+	case m.ofState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
 		return true
 	case m.Group.Profile.ConfigOnApply:
 		return m.ofState // otherwise each has a line when it is applied

@@ -61,7 +61,7 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 	case m.quiet: // the line already has a finding
 	case !s.storedTermUnknown: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
-		m.quiet = true
+		m.endChecks("I06")
 		m.fellFrom = lo
 		m.fellAt = m.ref
 	default:

@@ -74,6 +74,7 @@ func (m *Machine) claimVote(s *server, c *State) {
 	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
 		m.votes(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
+		truth = truth.unless(m.isFaulty() && !m.quiet) // a hidden rule has said so, and it has changed no vote
 	}
 	rule := VoteKept
 	term := s.term.Lo.N

@@ -49,7 +49,8 @@ func (m *Machine) commitsAsLeader(s *server) bool {
 func (m *Machine) keepsFormerCommit(s *server, a *Action) {
 	former, end := s.formerCommit, a.After.LastIndex
 	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
-	diskIsKnown := m.Group.Shows&ShowsSends != 0 || a.Stored != nil
+	showsStoredLog := a.Stored != nil && a.Stored.Has&HasLastIndex != 0
+	diskIsKnown := m.Group.Shows&ShowsSends != 0 || showsStoredLog
 	if !lacksCommitted || diskIsKnown {
 		return
 	}
@@ -75,7 +76,7 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 	}
 	term, isKnown := s.term.Lo.N, m.showsTermOfStep(s, a)
 	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
-	if showsHighest && isKnown {
+	if showsHighest && (isKnown || m.followsLastLeader(s)) {
 		m.noteCommitIndex(s, a)
 	} else if isKnown {
 		m.noteEarlierCommitTerm(s)
@@ -120,6 +121,14 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 	isInOrder := !m.Group.Apart || m.reading == NothingMissing
 	isLastTerm := m.begun == term && m.gaps == 0 && isInOrder
 	return a.Kind == AdvanceCommitIndex && isLastTerm
+}
+
+// followsLastLeader reports whether s has shown the last term that has begun, and that term has a leader. Unless the lines of a
+// later election are missing, whatever s commits was committed in that term or earlier.
+func (m *Machine) followsLastLeader(s *server) bool {
+	isInOrder := !m.Group.Apart && !m.Group.Conventions.Denies(conventions.InOrder)
+	seesElections := isInOrder && m.reading == NothingMissing && m.gaps == 0
+	return seesElections && s.term.Lo.N == m.begun && m.leaderOf(m.begun) != Nil
 }
 
 // noteCommitIndex records the commit index of s as a fact, even if the entry there is unknown.

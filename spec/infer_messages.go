@@ -201,6 +201,9 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 		return
 	}
 	m.recountQuorums(s)
+	if a.After.VotedFor != Nil && !a.shows(HasTerm) {
+		m.server(a.After.VotedFor).termlessVotes.Add(s.id)
+	}
 	switch {
 	case a.Kind == Receive && msg.Type == AppendEntriesRequest:
 		s.owesAnswer = true

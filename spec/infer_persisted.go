@@ -32,7 +32,7 @@ func (m *Machine) needs(q *quorum, id ID) bool {
 
 // promiseVotes puts the votes without which s would not have won its term on the disks of their voters.
 func (m *Machine) promiseVotes(s *server) {
-	if m.quiet || !s.term.exact() {
+	if m.isFaulty() || !s.term.exact() {
 		return
 	}
 	// Nobody has seen the win of an only voter, so a crash may take all of it. It must just not help another server to that term.

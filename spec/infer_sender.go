@@ -86,9 +86,15 @@ func (m *Machine) senderHasWon(s, sender *server, msg *Message) {
 		return
 	}
 	b.Message = sprintf("server %s sent %s a request as leader of term %d; it has the votes of %s, which is not a majority of %s",
-		m.Name(sender.id), m.Name(s.id), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.configs[1])))
+		m.Name(sender.id), m.Name(msg.To), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.configs[1])))
 	b.Allowed = sprintf("no AppendEntries until a majority has voted for %s in term %d", m.Name(sender.id), msg.Term)
-	m.finish(b, sprintf("receives a request of term %d", msg.Term), FieldPeer, FieldMessageTerm)
+	verb := "receives"
+	if s == sender {
+		verb = "sends"
+		m.BecauseOf(b, FieldRole)
+		b.Help = "it may send heartbeats before it has won, or read its term for a request after it has stepped down"
+	}
+	m.finish(b, sprintf("%s a request of term %d", verb, msg.Term), FieldPeer, FieldMessageTerm)
 }
 
 // votedFor reports whether s is proven to have voted for a candidate in a term, or its vote of that term is no longer remembered.

@@ -44,7 +44,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 // endsInTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
 // is wrong if an earlier line has shown the term of that entry.
 func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
-	if index == 0 || m.quiet || s.logs.is(func(l *Log) Truth { return Is(l.whole()) }) != Holds {
+	if index == 0 || m.quiet || s.logs.is(func(l *Log) Truth { return Is(l.whole() && m.lastTerm(l) != 0) }) != Holds {
 		return
 	}
 	b := m.broken(rule, s)
@@ -64,7 +64,7 @@ func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {
 		now = m.saw(index, term)
 	}
 	m.AddFact(&Fact{Kind: LogMoved, Server: s.id, Term: s.term.Lo.N, OldTip: old, Tip: now})
-	m.quiet = true
+	m.endChecks("I02")
 }
 
 // logRule returns the rule that a change from l to a log that ends at index breaks, and the request that best
@@ -128,6 +128,9 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 		b.Help = "it may be truncating at the end of every request instead of at the first conflict; a late request then removes entries"
 	default:
 		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries", name, s.role, had, last, s.term.Lo.N)
+		if m.ofState { // states do not show who has sent what
+			b.Message = sprintf("the log of server %s, %s, went from %s to %s; no leader of term %d has shown such entries", name, s.role, had, last, s.term.Lo.N)
+		}
 	}
 }
 

@@ -271,9 +271,8 @@ func (m *Machine) grew(old, l *Log, sure bool) {
 	r := m.Lineage.Run(l.Base.Run)
 	if r.Low == 0 {
 		r.Low = l.End
-	} else {
-		r.End = max(r.End, l.End)
 	}
+	r.End = max(r.End, l.End)
 }
 
 // claimEntryTerm checks the claim that s has an entry of a term at an index.

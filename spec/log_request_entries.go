@@ -52,7 +52,7 @@ func (m *Machine) foreignEntry(a *Action) (index, term uint64) {
 
 // noteWrongRequest remembers that a request is already wrong when s sends it. It is judged there, and not again when it arrives.
 func (m *Machine) noteWrongRequest(s *server, a *Action) {
-	if index, _ := m.foreignEntry(a); index != 0 || m.quiet {
+	if index, _ := m.foreignEntry(a); index != 0 || m.isFaulty() {
 		s.wrongEntriesTerm = a.Message.Term
 	}
 }

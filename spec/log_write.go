@@ -11,6 +11,10 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
 	m.needsLeader(s, EntryOrigin, "appends a new entry")
+	hasAppended := !m.isFaulty() && a.Flags&Tentative == 0
+	if hasAppended && a.shows(HasTerm) && !m.mayBootstrap(s.term.Lo.N) { // whatever lines are missing, it claims to lead
+		m.leads(s.id, s.term.Lo.N)
+	}
 	if m.ignoresSuccessor(s) {
 		m.keepsOwnLog(s)
 	}
@@ -82,7 +86,7 @@ func (m *Machine) writes(s *server, a *Action) {
 	if a.After.Has&HasLastIndex == 0 {
 		m.logEnds(s, last.Index, last.Term, nil)
 	}
-	if m.quiet && follow { // the write was not allowed, but it happened: continue from it
+	if m.isFaulty() && follow { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
 			was = m.extend(was, a.Entries[i].Term)
 		}

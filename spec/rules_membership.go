@@ -51,7 +51,7 @@ var (
 		Place:     "Raft!Config",
 		Statement: "a server uses the last configuration in its log",
 		Formula:   "config[i] = the last configuration in log[i], or the one with which i started if there is none",
-		Doc:       "Majorities overlap only if every configuration has gone through the log. With configOnApply in the profile, any configuration in the log will do; a state may not show one that is older than the last that it has applied. The rule needs lines that show which entries are configurations.",
+		Doc:       "Majorities overlap only if every configuration has gone through the log. With configOnApply in the profile, any configuration in the log will do; a state may not show one that is older than the last that it has applied. Without that key, a state may lag behind a new entry until its server campaigns or commits by it. The rule needs lines that show which entries are configurations.",
 		Breaks:    "3 starts with {1,2,3}, and its log has only commands; it uses {3}",
 		Allowed:   "3 stores 4@2 = {1,2,3,4}; it uses {1,2,3,4}",
 		Causes:    "a configuration read from a file or a flag at a restart, one that is not undone when its entry is removed, an operator's forced reconfiguration",

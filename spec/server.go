@@ -100,14 +100,16 @@ type server struct {
 	candidacies      []offered // the latest, oldest first
 	campaignTerms    campaignTerms
 	isJoining        bool // it was started with other voters than the group, and has not shown those of its log since
+	configLags       bool // its last state has an earlier configuration than its log
 	hasAnsweredAhead bool // a call has shown a vote or a copy that its last state lacks
 
 	// Only with [Group.Implied].
-	candidacy    Message // the term and the log of its last election in which that log was known
-	resignedTerm uint64  // the last term that it has led, and in which it was a follower afterwards
-	appendedTerm uint64  // the last term in which a line has shown it appending as leader
-	truncation   Bound   // its last one; it removed no entry before N-1, since a line may name the last entry that stays
-	owesAnswer   bool    // it has sent nothing since it received an AppendEntries
+	candidacy     Message // the term and the log of its last election in which that log was known
+	resignedTerm  uint64  // the last term that it has led, and in which it was a follower afterwards
+	appendedTerm  uint64  // the last term in which a line has shown it appending as leader
+	truncation    Bound   // its last one; it removed no entry before N-1, since a line may name the last entry that stays
+	termlessVotes Set     // who has voted for it since its last win, on a line without a term
+	owesAnswer    bool    // it has sent nothing since it received an AppendEntries
 }
 
 // unbound makes every state possible for s. It is used before its first line and after missing lines.

@@ -1,6 +1,9 @@
 package spec
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file checks the configuration in a recorded state against the log in that state. It need not be one step from the server's
 // previous configuration, since a snapshot or a batch of entries may skip several.
@@ -17,6 +20,10 @@ func (m *Machine) proposesInState(s *server, a *Action) {
 	if changes == nil {
 		return
 	}
+	if former, until := m.formerVoters(s); former != nil { // the same step may have committed the previous change by these
+		m.countBy(s, former, until)
+	}
+	m.endConfigLag(s, Any)
 	s.configs[1] = s.configs[0] // a win on this line has taken the new one already
 	m.risksSecondChange(s, changes[0].Config)
 	m.proposesConfig(s, &Action{Entries: changes})
@@ -51,22 +58,84 @@ func (m *Machine) usesConfigOfLog(s *server, c *State) {
 	if m.firstConfig.config == 0 && isFirstLeader {
 		m.firstConfig = founding{config: cmp.Or(s.configs[0], c.Config), by: m.by}
 	}
+	due, truth := m.dueConfig(s, c)
+	s.isJoining = s.isJoining && truth != Holds
+	// A newcomer may keep the voters with which it was started, until it has caught up. But it must not lead by them.
+	isExcused := s.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
+	s.configLags = truth == Fails && m.mayLag(s, c, &due)
+	switch {
+	case s.configLags, truth == Fails && m.awaitsConfigEntry(c):
+		truth = Holds
+	case truth == Unknown && !isExcused:
+		m.votersHaveSource(s, c)
+	}
+	if len(m.changes) == 0 { // the rule has had nothing to check
+		return
+	}
+	if b := m.breaks(configFromLog, s, truth.unless(isExcused)); b != nil {
+		m.reportStaleConfig(b, c, due)
+	}
+}
+
+// dueConfig reports whether a state has the configuration that its log gives it. If not, it returns that one.
+func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) {
 	l, one := s.logs.one()
 	logIsShown := one && l.whole() && c.Has&HasLastIndex != 0
 	if len(m.changes) == 0 || !logIsShown {
-		return
+		return due, Unknown
 	}
 	applied, committed := l.End, l.End
 	if m.Group.Profile.ConfigOnApply {
 		applied = c.AppliedIndex // a snapshot that it has received may still wait to be applied
 		committed = max(applied, c.SnapshotIndex, s.commit.Lo.N, s.formerCommit.N, s.commitBeforeRestart)
 	}
-	due, truth := m.configBetween(l.Base, applied, committed, c.Config)
-	s.isJoining = s.isJoining && truth != Holds
-	// A newcomer may keep the voters with which it was started, until it has caught up.
-	if b := m.breaks(configFromLog, s, truth.unless(s.isJoining && c.SnapshotIndex <= m.bootstrapEnd)); b != nil {
-		m.reportStaleConfig(b, c, due)
+	return m.configBetween(l.Base, applied, committed, c.Config)
+}
+
+// mayLag reports whether s may still show an earlier configuration of its log than the one that is due. A library may switch
+// once it has sent or stored the entry, which is safe until the server counts a majority.
+func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
+	p := &m.Group.Profile
+	if p.ConfigOnApply || c.Role == Candidate || m.by.kind() == Restart {
+		return false
 	}
+	// The configurations up to this index must be in use.
+	settled := c.CommitIndex
+	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 {
+		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
+		stored, _ := m.Lineage.Common(s.logs.of[0].Base, disk)
+		settled = min(settled, stored.Index)
+	}
+	if settled > c.SnapshotIndex && (c.Role != Leader || p.CountsByFormerConfig) { // it may have committed the entry itself
+		settled--
+	}
+	if c.Role == Leader { // it has campaigned with the entries of earlier terms
+		settled = max(settled+1, m.firstOwn(s)) - 1
+	}
+	_, truth := m.configBetween(s.logs.of[0].Base, max(settled, m.bootstrapEnd), c.LastIndex, c.Config)
+	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[0]
+	return due.tip.Index > settled && mayBeEarlier
+}
+
+// endConfigLag keeps s from counting by the lagging configuration of its last state, if its step relies on its log up to an index.
+func (m *Machine) endConfigLag(s *server, index uint64) {
+	if !s.configLags {
+		return
+	}
+	if e, has := m.latestConfigEntry(s); has == Holds && e.tip.Index <= index {
+		s.configs[0] = e.config
+	}
+}
+
+// awaitsConfigEntry reports whether a follower has the configuration of an entry that its leader is sending it. A library may
+// switch just before it appends that entry.
+func (m *Machine) awaitsConfigEntry(c *State) bool {
+	if m.Group.Profile.ConfigOnApply || c.Role != Follower || m.by.kind() == Restart {
+		return false
+	}
+	return slices.ContainsFunc(m.changes, func(e configEntry) bool {
+		return e.tip.Index > c.LastIndex && m.sameVoters(e.config, c.Config) && m.leaderLog(c.CurrentTerm, e.tip.Index) == e.tip
+	})
 }
 
 // configBetween reports whether a log has a configuration at some index from first to last. If not, it returns the one at first.
@@ -94,9 +163,8 @@ func (m *Machine) configBetween(log Tip, first, last uint64, c ConfigID) (due co
 func (m *Machine) reportStaleConfig(b *Breach, c *State, due configEntry) {
 	used, right := m.configText(m.Group.ConfigOf(c.Config)), m.configText(m.Group.ConfigOf(due.config))
 	where := "in its log"
-	b.Help = `if a configuration counts only once it is applied, write "profile":{"configOnApply":true} into the header`
 	if m.Group.Profile.ConfigOnApply {
-		where, b.Help = "that it has applied", ""
+		where = "that it has applied"
 	}
 	b.Message = sprintf("server %s uses configuration %s; the last one %s is %s, at %s", m.Name(b.Server), used, where, right, m.TipText(due.tip))
 	if due.tip.Index == 0 {

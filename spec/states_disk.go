@@ -87,6 +87,30 @@ func (m *Machine) countsOwnDisk(s *server) {
 	s.matchOf(s.id).Hi = own
 }
 
+// mayFallBack lets s drop what it has not stored, as after a failed write. Nobody can have relied on that, so it is as safe as a
+// crash. And as in a crash, s must give up leading or campaigning in its term.
+func (m *Machine) mayFallBack(s *server, a *Action) {
+	c := &a.After
+	if c.Role >= Candidate && a.Kind != Timeout {
+		return
+	}
+	vote, isKnown := s.vote.one()
+	if isKnown && a.Stored.VotedFor != vote && !s.hasStoredVote(s.term.Lo.N, vote) {
+		s.vote.Of.Add(Nil)
+	}
+	l, one := s.logs.one()
+	if !one || c.LastIndex >= l.End {
+		return
+	}
+	lacksDropped := func(disk *State) bool {
+		end := Tip{disk.LastIndex, m.Lineage.Find(disk.LastTerm)}
+		return disk.Has&HasLastIndex != 0 && m.Lineage.Same(l.Base, end, c.LastIndex+1) == Fails
+	}
+	if kept, isKnown := m.Lineage.At(l.Base, c.LastIndex); isKnown && lacksDropped(&s.stored) && lacksDropped(a.Stored) {
+		s.logs.add(wholeLog(kept))
+	}
+}
+
 // keepsStored checks that s restarts with the entries that it had stored. c is its state after the restart.
 func (m *Machine) keepsStored(s *server, c *State) {
 	stored := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}

@@ -41,6 +41,8 @@ const (
 	keyTime
 	keyRole
 	keySeq
+	keyMatch
+	keyGranted
 	numKeys
 
 	numNumbers = keyServer
@@ -66,6 +68,8 @@ var vocabulary = [numKeys]struct {
 	keySnapshotIndex:  {[]string{"snapshotIndex", "snapshot.index", "snapshot.lastIncludedIndex"}, []names.Key{names.SnapshotIndex}},
 	keySnapshotTerm:   {[]string{"snapshotTerm", "snapshot.term", "snapshot.lastIncludedTerm"}, []names.Key{names.SnapshotTerm}},
 	keySeq:            {paths: []string{"seq"}},
+	keyMatch:          {paths: []string{"matchIndex"}},
+	keyGranted:        {paths: []string{"votesGranted"}},
 	keyConfig:         {paths: []string{"config"}},
 	keyStateHash:      {paths: []string{"stateHash"}},
 	keyStoredTerm:     {paths: []string{"stored.term", "stored.currentTerm"}},
@@ -157,7 +161,7 @@ func newMeaning(path string) *meaning {
 			m.resembles |= k.bit()
 		}
 	}
-	m.resembles &^= keyTime.bit() | keySeq.bit() // no rule needs them, and "timer" is an ordinary key
+	m.resembles &^= keyTime.bit() | keySeq.bit() | ofTallies // no rule needs them, and "timer" is an ordinary key
 	return m
 }
 

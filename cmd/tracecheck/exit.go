@@ -58,10 +58,13 @@ type status struct {
 	untested bool             // a required situation never occurred
 }
 
-// add counts a finished trace. It keeps only one report for each exit status, because a topic may have millions of keys.
+// add counts a finished trace. It keeps only one report for each exit status, because a topic may have millions of keys. A trace
+// with nothing to check has one status by itself, and another beside a pass.
 func (s *status) add(r *report.Report) {
+	pass := &report.Report{Lines: report.Lines{Read: 1}, Summary: &replay.Summary{}}
+	besidePass := func(r *report.Report) int { return report.ExitCodeOf([]*report.Report{r, pass}) }
 	for _, kept := range s.worst {
-		if kept.ExitCode() == r.ExitCode() && kept.Empty() == r.Empty() {
+		if kept.ExitCode() == r.ExitCode() && besidePass(kept) == besidePass(r) {
 			return
 		}
 	}

@@ -24,6 +24,9 @@ func (w *Checker) leads(t *term, id spec.ID) bool {
 		w.claim(claim{kind: elected, term: t, server: id})
 		w.claim(claim{kind: replicated, term: t, server: id})
 	}
+	if isFirst || t.leader != id && !t.part(id).usurps {
+		w.agrees(Agreement{From: id, To: w.at.to, Term: t.number, IsRequest: true})
+	}
 	if !w.fails(electionSafety, spec.Is(t.leader == id)) {
 		return true
 	}

@@ -63,6 +63,15 @@ func (w *Checker) doubtVotes(found []Finding) {
 	}
 }
 
+// DoubtVote makes f inconclusive if unmarked pre-votes would explain it. The caller has seen a sign of those in the states.
+func (f *Finding) DoubtVote() {
+	if slices.Contains(restOnVotes, f.Rule) {
+		f.Unless = unmarkedPreVotes
+	}
+}
+
+const unmarkedPreVotes = `pre-votes are recorded as votes, for a server that is no candidate got a grant that no state shows; mark them with "call":"PreVote"`
+
 // doubtSharedTerms makes the findings inconclusive if the implementation lets a candidate with a higher id take over in the
 // same term, and one has.
 func (w *Checker) doubtSharedTerms(found []Finding) {

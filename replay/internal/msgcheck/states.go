@@ -16,6 +16,9 @@ type Agreement struct {
 	Match       uint64 // as the paper counts
 	IsHeartbeat bool   // the request had no entries
 
+	MayBePreVote bool // no call so far is marked as one
+	IsRequest    bool // it is no reply, but the first request with which From claims to lead the term
+
 	Ref  spec.Ref
 	Line []byte // valid until the next line is read
 }

@@ -112,7 +112,7 @@ func (t *term) countGrant(voter, candidate spec.ID) {
 
 // votes takes a vote, and checks that it is the voter's only one in the term.
 func (w *Checker) votes(t *term, voter, candidate spec.ID, o offer) {
-	w.agrees(Agreement{From: voter, To: candidate, Term: t.number, IsVote: true})
+	w.agrees(Agreement{From: voter, To: candidate, Term: t.number, IsVote: true, MayBePreVote: w.messages[spec.PreVoteRequest] == 0})
 	if asker := t.part(candidate); asker.lostOffer.known {
 		asker.regranted.Add(voter)
 	}

@@ -20,6 +20,9 @@ type Comparison struct {
 	found   []msgcheck.Finding
 
 	Acknowledgements spec.Tally
+
+	// HasPreVotes: a grant seems to be a pre-vote that is not marked as one, so any other may be one too.
+	HasPreVotes bool
 }
 
 // server has the states of one.
@@ -39,6 +42,7 @@ type term struct {
 	votes      spec.Set
 	voteAt     spec.Ref // the first state with a vote
 	ends       []end    // the longest log for each term in which one has ended
+	campaigns  bool     // a state is that of a candidate or a leader
 	hidesVotes bool     // a state lacks the vote
 	hidesLogs  bool     // likewise
 }
@@ -103,6 +107,7 @@ func (c *Comparison) State(a *spec.Action, book *spec.Book) {
 func (t *term) add(a *spec.Action) {
 	c := &a.After
 	t.last = a.Ref
+	t.campaigns = t.campaigns || c.Role >= spec.Candidate
 	if c.VotedFor != spec.Nil {
 		t.votes.Add(c.VotedFor)
 		t.voteAt = cmp.Or(t.voteAt, a.Ref)
@@ -131,6 +136,15 @@ func (c *Comparison) Reply(r msgcheck.Agreement, book *spec.Book) {
 	}
 	r.Line = slices.Clone(r.Line)
 	s.open = append(s.open, r)
+}
+
+// TakesForPreVote reports whether a grant seems to be a pre-vote: so far no state shows that vote, or its receiver campaigning.
+func (c *Comparison) TakesForPreVote(r *msgcheck.Agreement) bool {
+	asker := c.server(r.To).in(r.Term)
+	isShown := asker.campaigns || asker.votes.Has(r.To) || c.server(r.From).in(r.Term).votes.Has(r.To)
+	seemsOne := r.MayBePreVote && !isShown
+	c.HasPreVotes = c.HasPreVotes || seemsOne
+	return seemsOne
 }
 
 // End judges the replies that are still open.
@@ -202,6 +216,7 @@ func (s *server) mayLackState(r *msgcheck.Agreement) bool {
 
 func (c *Comparison) judge(r *msgcheck.Agreement, book *spec.Book) {
 	s := c.server(r.From)
+	c.TakesForPreVote(r)
 	switch truth := s.in(r.Term).agrees(r, &book.Lineage); {
 	case truth == spec.Fails && !s.mayLackState(r):
 		c.found = append(c.found, s.in(r.Term).finding(r, book))

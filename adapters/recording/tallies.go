@@ -1,0 +1,133 @@
+package recording
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file compares a leader's matchIndex and a candidate's votesGranted with its step, and with the states of the other servers.
+// A contradiction is only a question, since a program may keep something else under these names.
+
+const ofTallies keys = 1<<keyMatch | 1<<keyGranted
+
+func (r *stateReader) compareTallies() {
+	c := &r.a.After
+	r.s.longestLog = max(r.s.longestLog, c.LastIndex)
+	if r.has(keyMatch) && c.Role == spec.Leader {
+		r.compareMatchIndex()
+	}
+	if r.has(keyGranted) && (c.Role == spec.Candidate || r.a.Kind == spec.BecomeLeader) {
+		r.compareVotesGranted()
+	}
+}
+
+func (r *stateReader) compareMatchIndex() {
+	c := &r.a.After
+	var lacking spec.Set
+	for _, item := range r.byServer(keyMatch) {
+		if item.value.Type != gjson.Number || item.id == r.a.Server {
+			continue
+		}
+		shown := uint64(max(item.value.Int(), 0))
+		match := shown + c.CommitIndex - min(c.CommitIndex, r.numbers[keyCommit]) // as the paper counts
+		if match < c.CommitIndex || item.value.Int() < 0 {
+			lacking.Add(item.id)
+		}
+		// Where a log counts from 0, many programs still begin with a matchIndex of 0.
+		if peer := r.currentState(item.id, spec.HasLastIndex); peer != nil && shown > 0 && match > max(peer.longestLog, peer.LastIndex) {
+			r.askAbout(keyMatch, fmt.Sprintf("less for %s, whose states have not shown entry %d", r.g.NameOf(item.id), shown))
+		}
+	}
+	commits := r.a.Kind == spec.Observe && c.CommitIndex > max(r.s.CommitIndex, c.SnapshotIndex)
+	countsOthers := r.g.Conventions.Holds(conventions.CommitQuorum) || r.g.Profile.CountsByFormerConfig && c.Config != r.g.Voters
+	if commits && !countsOthers && r.lacksMajority(func(id spec.ID) bool { return !lacking.Has(id) }) {
+		r.askAbout(keyMatch, fmt.Sprintf("a majority at %d or more, since this step commits that entry", r.numbers[keyCommit]))
+	}
+}
+
+func (r *stateReader) compareVotesGranted() {
+	term := r.a.After.CurrentTerm
+	var granted spec.Set
+	for _, item := range r.byServer(keyGranted) {
+		if item.value.Type != gjson.True {
+			continue
+		}
+		granted.Add(item.id)
+		voter := r.currentState(item.id, spec.HasVote)
+		if voter == nil || item.id == r.a.Server {
+			continue
+		}
+		if voter.CurrentTerm < term || voter.CurrentTerm == term && voter.VotedFor != r.a.Server {
+			r.askAbout(keyGranted, fmt.Sprintf("no vote of %s, whose state does not show it in term %d", r.g.NameOf(item.id), term))
+		}
+	}
+	showsWin := r.a.Kind == spec.BecomeLeader && granted.Len() > 0 // a winner may clear the set
+	granted.Add(r.a.Server)
+	if showsWin && r.lacksMajority(granted.Has) {
+		r.askAbout(keyGranted, "a majority, since this step wins the election")
+	}
+}
+
+// serverValue is what a tally has for one server.
+type serverValue struct {
+	id    spec.ID
+	value gjson.Result
+}
+
+// byServer reads an object whose keys are servers, a list with a place for each of the servers 0, 1, 2 and so on, or a list of
+// voters. It returns nil for anything else.
+func (r *stateReader) byServer(k key) (items []serverValue) {
+	tally := gjson.Parse(r.text(k))
+	var named spec.Set
+	for place, v := range tally.ForEach {
+		name := place.Str
+		switch {
+		case !tally.IsArray():
+		case k == keyGranted && !v.IsBool():
+			name, v = v.String(), gjson.Result{Type: gjson.True}
+		case len(tally.Array()) == r.g.Servers():
+			name = strconv.Itoa(len(items))
+		}
+		id := r.g.Find(r.renamed(name))
+		if id == spec.Nil || !named.AddNew(id) {
+			addKey(&r.g.Recording.Ignored, k.String()+" (where it is not by server)")
+			return nil
+		}
+		items = append(items, serverValue{id, v})
+	}
+	return items
+}
+
+// currentState returns another server if its last state has a field, and it has taken no step since. Otherwise it returns nil.
+func (r *stateReader) currentState(id spec.ID, field spec.StateFields) *server {
+	isOneFile := !r.g.Apart && !r.g.Conventions.Holds(conventions.InOrder) // several files are read ahead of each other
+	if s := r.g.server(id); r.g.WholeRun && isOneFile && s.Has&field != 0 {
+		return s
+	}
+	return nil
+}
+
+// lacksMajority reports whether the servers that count are too few, both among the voters before the step and among those after it.
+func (r *stateReader) lacksMajority(counts func(spec.ID) bool) bool {
+	var counted spec.Set
+	for i := range r.g.Servers() {
+		if id := spec.ID(i + 1); counts(id) {
+			counted.Add(id)
+		}
+	}
+	isShort := func(shown spec.ConfigID) bool {
+		voters := r.g.ConfigOf(cmp.Or(shown, r.g.Voters))
+		return voters != nil && !voters.Quorum(counted)
+	}
+	return !r.g.hidesVoters && isShort(r.s.Config) && isShort(r.a.After.Config)
+}
+
+func (r *stateReader) askAbout(k key, want string) {
+	r.questions.WrongValue("", r.paths[k], r.text(k), want)
+}

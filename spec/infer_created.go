@@ -1,0 +1,28 @@
+package spec
+
+// Only the leader of a term creates entries of that term. So the entry 5@3, on any line of any server, proves that the leader of
+// term 3 has won with fewer than five entries. This file tells Leader Completeness of such entries.
+
+// noteCreatedEntries takes each entry that a line of s names by index and term.
+func (m *Machine) noteCreatedEntries(s *server, a *Action) {
+	if a.Flags&Tentative != 0 {
+		return
+	}
+	for i := range a.Entries {
+		m.noteCreated(s, a.Entries[i].Index, a.Entries[i].Term)
+	}
+	m.noteCreated(s, a.Index, a.Term)
+	m.noteCreated(s, a.After.LastIndex, a.After.lastTerm())
+}
+
+// noteCreated takes one entry. Most are later ones of the term of the last, and prove nothing new.
+func (m *Machine) noteCreated(s *server, index, term uint64) {
+	isImplied := term == m.created.Term && index >= m.created.Index
+	if index == 0 || isImplied || term <= m.Group.Profile.BootstrapTerm {
+		return
+	}
+	m.created = Entry{Index: index, Term: term}
+	if !m.quiet {
+		m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: term, Index: index, Known: true})
+	}
+}

@@ -1,0 +1,77 @@
+package spec
+
+import "slices"
+
+// This file takes the first states of a whole run as given. A library or its test may put entries, a snapshot, a term and a vote
+// on a disk before any server has led.
+
+// presetsTerm gives s the term with which it starts, and the vote if that comes with a log.
+func (m *Machine) presetsTerm(s *server, c *State) {
+	startsAsFollower := s.lastLine == 0 && c.Role == Follower
+	if !startsAsFollower || m.leader != Nil {
+		return
+	}
+	switch {
+	case c.VotedFor == Nil:
+		s.term.upTo(c.CurrentTerm, m.by)
+	case c.LastIndex > 0 && m.server(c.VotedFor).timeoutTerm == 0: // otherwise it may answer a recorded candidate, and is judged
+		m.enter(s, c.CurrentTerm)
+		s.vote = votedFor(c.VotedFor, m.by)
+	}
+}
+
+// bootstraps gives s the first entries of its log, which no leader has written.
+func (m *Machine) bootstraps(s *server, a *Action) {
+	c, highest := &a.After, m.Group.Profile.BootstrapTerm
+	isFirst := s.lastLine == 0
+	if isFirst && m.believes(ShowsReceives) {
+		m.startsEmpty(s)
+		s.term.upTo(highest, m.by)
+	}
+	isEmpty := s.logs.n == 1 && s.logs.of[0].End == 0
+	nobodyHasLed := m.leader == Nil && c.Role != Leader
+	mayBootstrap := isFirst || isEmpty && nobodyHasLed
+	if !mayBootstrap || c.LastIndex == 0 || c.LastTerm > highest {
+		return
+	}
+	last := m.rootBootstrap(a)
+	s.logs.set(Log{Base: last, End: c.LastIndex}, m.by)
+	m.mayBeOnDisk(s)
+	m.bootstrapEnd = max(m.bootstrapEnd, c.LastIndex)
+	s.commit.upTo(c.LastIndex, m.by)
+	m.MaxCommit = max(m.MaxCommit, min(c.SnapshotIndex, c.LastIndex))
+	m.assumes("bootstrap")
+}
+
+// rootBootstrap adds the bootstrapped log on a line to the lineage, and returns its last entry if that has a term. The terms
+// that the line does not show stay unknown.
+func (m *Machine) rootBootstrap(a *Action) (last Tip) {
+	c := &a.After
+	shown := slices.Concat([]Entry{{Index: c.SnapshotIndex, Term: c.SnapshotTerm}}, a.Entries, []Entry{{Index: c.LastIndex, Term: c.LastTerm}})
+	showsTerms := len(a.Entries) > 0 || c.Has&HasLastTerm != 0
+	if showsTerms && c.LastTerm == 0 {
+		return m.Lineage.ofTermZero(c.LastIndex, m.ref)
+	}
+	for _, e := range shown {
+		if e.Term == 0 || e.Index <= last.Index {
+			continue
+		}
+		if m.Lineage.Find(e.Term) == 0 && e.Index == last.Index+1 {
+			m.extend(last, e.Term)
+		}
+		last = m.saw(e.Index, e.Term)
+	}
+	return last
+}
+
+// ofTermZero returns the end of a log whose entries all have term 0. [Lineage.Find] does not know their run, because
+// everywhere else that number means an unknown term.
+func (l *Lineage) ofTermZero(index uint64, ref Ref) Tip {
+	id := slices.IndexFunc(l.runs, func(r Run) bool { return r.Term == 0 && r.Rooted })
+	if id < 0 {
+		id = len(l.runs)
+		l.runs = append(l.runs, Run{Low: 1, Rooted: true, Ref: ref})
+	}
+	l.runs[id].End = max(l.runs[id].End, index)
+	return Tip{index, RunID(id)}
+}
