@@ -57,6 +57,10 @@ func (m *Machine) commitsBeforeApplying(s *server, c *State) {
 	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
 	if seesEachChange && s.leads() && commitsEntryNow {
 		s.configs[1] = s.configs[0]
+		wasCommitted := func(e *configEntry) bool { return e.tip.Index <= s.commit.Lo.N }
+		if e, _ := m.lastConfigAfter(s.logs.of[0].Base, 0, wasCommitted); e != nil && m.ofState { // the step may have applied that first
+			s.configs[1] = e.config
+		}
 		m.commitsAtLeast(s, entry, nil)
 		s.configs[1] = next
 	}

@@ -20,11 +20,11 @@ func (m *Machine) proposesInState(s *server, a *Action) {
 	if changes == nil {
 		return
 	}
-	if former, until := m.formerVoters(s); former != nil { // the same step may have committed the previous change by these
-		m.countBy(s, former, until)
-	}
 	m.endConfigLag(s, Any)
 	s.configs[1] = s.configs[0] // a win on this line has taken the new one already
+	if former, until := m.formerVoters(s); former != nil { // the same step may first have committed the previous change by these
+		m.commitsAtLeast(s, min(until, a.After.CommitIndex), nil)
+	}
 	m.risksSecondChange(s, changes[0].Config)
 	m.proposesConfig(s, &Action{Entries: changes})
 	for i := range changes {

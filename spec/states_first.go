@@ -48,8 +48,7 @@ func (m *Machine) bootstraps(s *server, a *Action) {
 func (m *Machine) rootBootstrap(a *Action) (last Tip) {
 	c := &a.After
 	shown := slices.Concat([]Entry{{Index: c.SnapshotIndex, Term: c.SnapshotTerm}}, a.Entries, []Entry{{Index: c.LastIndex, Term: c.LastTerm}})
-	showsTerms := len(a.Entries) > 0 || c.Has&HasLastTerm != 0
-	if showsTerms && c.LastTerm == 0 {
+	if a.showsLastTermZero() {
 		return m.Lineage.ofTermZero(c.LastIndex, m.ref)
 	}
 	for _, e := range shown {
@@ -62,6 +61,16 @@ func (m *Machine) rootBootstrap(a *Action) (last Tip) {
 		last = m.saw(e.Index, e.Term)
 	}
 	return last
+}
+
+// showsLastTermZero reports whether the last entry of a first state has term 0, and not an unknown one.
+func (a *Action) showsLastTermZero() bool {
+	c := &a.After
+	if c.Has&HasLastTerm != 0 {
+		return c.LastTerm == 0
+	}
+	n := len(a.Entries)
+	return c.CurrentTerm == 0 && n > 0 && a.Entries[n-1].Kind != UnknownEntry
 }
 
 // ofTermZero returns the end of a log whose entries all have term 0. [Lineage.Find] does not know their run, because

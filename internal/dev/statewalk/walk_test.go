@@ -59,7 +59,11 @@ func TestWalksConform(t *testing.T) {
 		count = map[bool]int{true: 30, false: 1000}[testing.Short()]
 	}
 	begin, taken := starter(t), map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	seeds := []int{345, 1018, 1814} // each has a rare pair of steps in one state
+	for i := range count {
+		seeds = append(seeds, *firstSeed+i)
+	}
+	for _, seed := range seeds {
 		w := begin(seed)
 		for range 2000 {
 			taken[w.step()]++
