@@ -14,12 +14,15 @@ import (
 )
 
 // readings says what the reader makes of each line of a file.
-func readings(t *testing.T, path string, o check.Options) (all []string) {
+func readings(t *testing.T, path string, o check.Options, isMember bool) (all []string) {
 	adapter, groups := &native.Adapter, &spec.Groups{WholeRun: o.WholeRun, Voters: o.Voters}
 	if o.Adapter != nil {
 		adapter = o.Adapter.Adapter
 	}
-	d := adapter.New(groups)
+	d := recording.Around(adapter.New(groups))
+	if isMember {
+		d.(adapters.Member).Member("a")
+	}
 	for i, line := range readLines(t, path) {
 		var a spec.Action
 		d = recording.Around(d)
@@ -33,6 +36,9 @@ func readings(t *testing.T, path string, o check.Options) (all []string) {
 		}
 		if out.Warn != nil {
 			text += " ! " + out.Warn.Name
+		}
+		if tick, has := d.(adapters.Clocked).Clock(); has {
+			text += fmt.Sprint(" at ", tick)
 		}
 		all = append(all, text)
 	}

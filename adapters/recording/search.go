@@ -39,7 +39,7 @@ func (p *parser) search(object gjson.Result) shape {
 // asSpelt returns the meaning that a name has on its line, by the objects around it and the keys beside it.
 func (m meaning) asSpelt(s *plain.Spelling) *meaning {
 	m.rank = 0
-	if meant := names.Key(slices.Index(s.Paths[:], m.path)); meant < names.NumKeys && !strings.HasPrefix(m.path, "stored.") {
+	if meant := names.Key(slices.Index(s.Paths[:], m.path)); meant < names.NumKeys {
 		m.key, m.rank = keyFor(meant, inContext)
 		m.rank += rank(max(0, slices.Index(vocabulary[m.key].others, meant)))
 	}

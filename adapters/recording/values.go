@@ -37,7 +37,7 @@ func (p *parser) takeRole(v gjson.Result) {
 	if isFlag && v.Bool() {
 		p.role = spec.Leader
 	}
-	if p.role == spec.UnknownRole && !p.isDown && !isFlag {
+	if p.role == spec.UnknownRole && !isFlag {
 		p.reject(keyRole, `the name of the role: "follower", "candidate" or "leader"`)
 	}
 }
