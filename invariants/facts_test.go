@@ -95,6 +95,7 @@ func TestFactsOfVotes(t *testing.T) {
 	expect("a vote must be the stored one", "holds broken", stores(b, 5), votes(c, 5))
 	expect("a crash may come before the write", "holds - holds", stores(b, 5), restarts, votes(c, 5))
 	expect("a vote that has arrived outlives a crash", "holds - broken", votes(b, 5), restarts, stores(spec.Nil, 5))
+	expect("so does one that was stored first", "holds - - broken", stores(b, 5), votes(b, 5), restarts, votes(c, 5))
 	expect("term 0 is a term like any other", "holds broken", stores(b, 0), stores(c, 0))
 	expect("a late vote of an old term does not displace newer ones", "holds holds holds holds holds broken",
 		votes(b, 5), votes(b, 6), votes(b, 7), votes(b, 8), votes(b, 1), votes(c, 5))
