@@ -27,10 +27,11 @@ func (t *trial) watchBeginning(a *spec.Action, isFirst bool) {
 	if !b.hasStates {
 		b.hasStates, b.mayBeUnderWay = true, isFirst && !isInitial
 	}
-	if b.firstCampaign == 0 && c.Role >= spec.Candidate && (!isFirst || isInitial) {
+	isSeenToBegin := !isFirst || isInitial
+	if b.firstCampaign == 0 && c.Role >= spec.Candidate && isSeenToBegin {
 		b.firstCampaign = c.CurrentTerm
 	}
-	if !isFirst || isInitial || b.late != spec.Nil {
+	if isSeenToBegin || b.late != spec.Nil {
 		return
 	}
 	hasOwnFile := t.group.Conventions.Holds(conventions.InOrder)

@@ -136,7 +136,9 @@ func (c *Checker) noteModule(s *Summary, live []*trial) {
 	case m.Name != "":
 		s.SecondOpinion = m
 	}
-	m.Refused = slices.Sorted(slices.Values(c.modules.refused))
+	if len(c.modules.refused) > 0 {
+		m.Refused = slices.Min(c.modules.refused)
+	}
 }
 
 // sumModules adds up the groups. The result has no name if no module was asked.
@@ -170,7 +172,7 @@ type Module struct {
 	Allowed   uint64 // how many steps it allows before the first that it refuses, or cannot follow
 	Unchecked bool   // there are steps that it has neither allowed nor assumed
 
-	Refused []spec.Ref // the step that it refuses in each group that has one
+	Refused spec.Ref   // the first step that it refuses; 0 if there is none
 	Stop    spec.Doubt // the first step that it cannot follow, and why; zero if there is none
 	Outside spec.Ref   // the first step that was assumed outside the core, and so is not allowed; 0 if there is none
 }

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -25,8 +24,8 @@ const (
 // outcomeOf also returns the line of that outcome, or 0.
 func outcomeOf(m *replay.Module) (moduleOutcome, spec.Ref) {
 	switch {
-	case len(m.Refused) > 0:
-		return moduleRefuses, m.Refused[0]
+	case m.Refused != 0:
+		return moduleRefuses, m.Refused
 	case m.Unchecked, m.Outside != 0:
 		return moduleStops, cmp.Or(m.Stop.Ref, m.Outside)
 	}
@@ -90,7 +89,7 @@ func (r *Report) opinionOn(m *replay.Module, violation spec.Ref) string {
 	const more = " (--spec raft says more)"
 	line := func(at spec.Ref) string { return r.at(r.Place(at)) }
 	switch outcome, at := outcomeOf(m); {
-	case slices.Contains(m.Refused, violation):
+	case outcome == moduleRefuses && at == violation:
 		return "refuses " + line(violation) + " too"
 	case outcome == moduleRefuses && violation != 0:
 		return "first refuses " + line(at) + ", not " + line(violation) + more
