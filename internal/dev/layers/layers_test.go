@@ -74,7 +74,7 @@ var may = map[string][]string{
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
 	"docs":        {"manual"},
-	"examples":    {"recorders", "huntserver"},
+	"examples":    {"recorders", "huntserver", "replay", "spec"},
 	"dev":         {"systems", "check", "jepsen", "report", "survivors", "ingest", "invariants", "spec", "adapters/*"}, // internal/dev: test support, which no other room may import
 	"testtrace":   {"check", "report", "spec"},
 	"recorders":   {"testtrace"}, // modules of their own, which the program never imports
@@ -87,10 +87,11 @@ var may = map[string][]string{
 	"story":         {"health", "story/find", "story/present", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {".", "docs", "manual",
-		"cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
+		"cmd/drafting", "cmd/steps", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
+	"cmd/steps":   {"check", "report", "adapters/*", "spec"},
 	"cmd/power":   {},
 	"cmd/child":   {"cmd/power"},
 	"cmd/script":  {"cmd/power"},

@@ -1,0 +1,95 @@
+package adapter_test
+
+import (
+	"io"
+	"log"
+	"os"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/tracecheck/tracecheck/examples/adapter"
+)
+
+func Example() {
+	run(func(state raftpb.HardState) raftpb.HardState { return state })
+	// Output: conforms
+}
+
+// The application's storage forgets the vote.
+func Example_bug() {
+	run(func(state raftpb.HardState) raftpb.HardState {
+		state.Vote = raft.None
+		return state
+	})
+	// Output:
+	// event 19: P01 server 2 restarted with votedFor none in term 2; it had voted for 1 in that term, and 1 has seen it
+	// violation
+}
+
+// run elects node 1, commits an entry, restarts node 2, and elects node 3. written returns what reaches a disk.
+func run(written func(raftpb.HardState) raftpb.HardState) {
+	c := cluster{check: adapter.New(), written: written}
+	for _, id := range voters {
+		c.disks[id] = raft.NewMemoryStorage()
+		first := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: raftpb.ConfState{Voters: voters}}
+		must(c.disks[id].ApplySnapshot(raftpb.Snapshot{Metadata: first}))
+		must(c.disks[id].SetHardState(raftpb.HardState{Term: 1, Commit: 1}))
+		c.start(id)
+	}
+	c.settle(c.nodes[1].Campaign())
+	c.settle(c.nodes[1].Propose([]byte("x")))
+	c.start(2)
+	c.settle(c.nodes[3].Campaign())
+	c.check.Report(os.Stdout)
+}
+
+var voters = []uint64{1, 2, 3}
+
+type cluster struct {
+	nodes   [4]*raft.RawNode // by id
+	disks   [4]*raft.MemoryStorage
+	written func(raftpb.HardState) raftpb.HardState
+	check   *adapter.Adapter
+}
+
+func (c *cluster) start(id uint64) {
+	quiet := &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}
+	node, err := raft.NewRawNode(&raft.Config{ID: id, ElectionTick: 10, HeartbeatTick: 1, Storage: c.disks[id], MaxSizePerMsg: 1 << 10, MaxInflightMsgs: 8, Logger: quiet})
+	must(err)
+	c.nodes[id] = node
+	c.check.Started(node.BasicStatus())
+}
+
+// settle takes the result of a call, and delivers messages until no node has anything left to do.
+func (c *cluster) settle(err error) {
+	must(err)
+	for isBusy := true; isBusy; {
+		isBusy = false
+		for _, id := range voters {
+			if c.nodes[id].HasReady() {
+				c.handleReady(id)
+				isBusy = true
+			}
+		}
+	}
+}
+
+func (c *cluster) handleReady(id uint64) {
+	node, ready := c.nodes[id], c.nodes[id].Ready()
+	must(c.disks[id].Append(ready.Entries))
+	if !raft.IsEmptyHardState(ready.HardState) {
+		must(c.disks[id].SetHardState(c.written(ready.HardState)))
+	}
+	c.check.Stored(node.BasicStatus(), ready)
+	for _, m := range ready.Messages {
+		must(c.nodes[m.To].Step(m))
+	}
+	node.Advance(ready)
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
