@@ -190,7 +190,7 @@ func (s *Source) Cause() string {
 	switch {
 	case s.stack != nil:
 	case s.document != "":
-		return "this is " + s.document + " whose objects have no field with a log line"
+		return "no object looks like a step of Raft or has a field with a log line (the file has " + s.document + ")"
 	case export.Table(s.head()):
 		return "this is a table without a column of log lines"
 	}

@@ -34,7 +34,7 @@ func (r *Report) amount() string {
 
 	var parts []string
 	if l.Read > 0 || s.Disks.Partitions == 0 {
-		parts = append(parts, prose.Thousands(l.Checked)+" of "+prose.Plural(l.Read, "line"))
+		parts = append(parts, prose.Thousands(l.Checked)+" of "+prose.Plural(l.Read-l.headers(), "line"))
 	}
 	count := statuses(s)
 	if n := count["broken"] + count["verified"] + count["assumed"]; n > 0 || parts == nil {

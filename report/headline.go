@@ -8,6 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec/own"
 	"github.com/tracecheck/tracecheck/spec/quality"
@@ -65,11 +66,21 @@ func (r *Report) noFinding() string {
 	if r.showsTrouble() {
 		result = "no rule broken"
 	}
-	checked := prose.Thousands(r.Lines.Checked)
-	if r.Lines.Checked < r.Lines.Read { // or the others would seem to be wrong
+	checked, all := prose.Thousands(r.Lines.Checked), r.Lines.Read-r.Lines.headers()
+	if r.Lines.Checked < all { // or the others would seem to be wrong
 		checked = "the checked " + checked
 	}
-	return fmt.Sprintf("%s in %s of %s%s", result, checked, prose.Plural(r.Lines.Read, "line"), r.ofProgram())
+	return fmt.Sprintf("%s in %s of %s%s", result, checked, prose.Plural(all, "line"), r.ofProgram())
+}
+
+// headers counts the lines that only say how to read the others. There is nothing in them to check.
+func (l *Lines) headers() uint64 {
+	for _, reason := range l.Reasons {
+		if reason.Kind == "ignored" && reason.Name == skipped.WhyHeader {
+			return reason.Count
+		}
+	}
+	return 0
 }
 
 // outcome returns the first finding, or what was checked.

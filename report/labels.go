@@ -76,7 +76,7 @@ func (f *Finding) labelledWhy() []Evidence {
 // labelledStep returns the step. It explains the only one that is no action of the specification.
 func (f *Finding) labelledStep() string {
 	if strings.HasPrefix(f.Step, "Observe(") && strings.HasSuffix(f.Step, ")") {
-		return f.labelled(f.Step) + ": the line shows a state, and names no action"
+		return f.labelled(f.Step) + ": the line shows a state, and not the action that led to it"
 	}
 	return f.labelled(f.Step)
 }

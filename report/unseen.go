@@ -40,8 +40,7 @@ func firstAddition(u *replay.Unseen) string {
 		return ""
 	}
 	step, _, _ := strings.Cut(u.Next(), ". ")
-	return strings.Replace(step, " of them", " of those bugs", 1)
-
+	return strings.Replace(step, " of them", " of the bugs that it may miss", 1)
 }
 
 // unseen lists the ids of some bugs by their themes, and the next step. u may be nil.

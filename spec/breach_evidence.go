@@ -63,7 +63,7 @@ func (m *Book) Finish(b *Breach, what string) *Breach {
 	for _, e := range b.Why {
 		if n := len(kept); n > 0 && kept[n-1].Ref == e.Ref && kept[n-1].Server == e.Server {
 			if last := &kept[n-1]; e.Change != "" && !strings.Contains(last.Change, e.Change) {
-				last.Change = strings.TrimPrefix(last.Change+", "+e.Change, ", ")
+				last.Change = joinChanges(last.Change, e.Change)
 			}
 			continue
 		}
@@ -80,6 +80,14 @@ func (m *Book) Finish(b *Breach, what string) *Breach {
 		b.sayEpochs()
 	}
 	return b
+}
+
+// joinChanges lists what one line shows. The second text replaces the first if it only says more about it.
+func joinChanges(first, second string) string {
+	if first == "" || strings.HasPrefix(second, first+",") {
+		return second
+	}
+	return first + ", " + second
 }
 
 var kafkasWords = strings.NewReplacer(" a term", " an epoch", " term", " epoch", " commit index", " high watermark")

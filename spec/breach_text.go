@@ -59,7 +59,7 @@ func (m *Machine) Behind(b *Breach, f Field) {
 	case FieldTerm, FieldMessageTerm:
 		m.because(b, s.term.Lo.By, sprintf("term %d", s.term.Lo.N))
 		if s.term.Lo.By.Ref == m.ref { // it has just changed; what was known before?
-			m.because(b, s.disk.term.By, sprintf("so %s had stored term %d", m.Name(s.id), s.disk.term.N))
+			m.because(b, s.disk.term.By, sprintf("term %d, which %s must have stored", s.disk.term.N, m.Name(s.id)))
 		}
 		if m.fellAt == m.ref && m.fellFrom.N > s.disk.term.N {
 			m.because(b, m.fellFrom.By, sprintf("term %d", m.fellFrom.N))
@@ -86,7 +86,7 @@ func (m *Machine) Behind(b *Breach, f Field) {
 
 // StepName implements [Protocol].
 func (m *Machine) StepName(a *Action) string {
-	s := a.Name() + "(" + m.Name(a.Server)
+	s := m.nameOf(a) + "(" + m.Name(a.Server)
 	arrow := " → "
 	if a.Kind == Receive {
 		arrow = " ← "
@@ -214,4 +214,38 @@ func (m *Book) lastText(c *State) string {
 		return sprintf("%d@?", m.written(c.LastIndex))
 	}
 	return m.position(c.LastIndex, c.LastTerm)
+}
+
+// acknowledgedText says which voters have acknowledged an entry. Other servers stand apart, since they do not count.
+func (m *Machine) acknowledgedText(config *Config, held Set) string {
+	var voters, others Set
+	for _, id := range held.Members() {
+		if config == nil || config.IsVoter(id) {
+			voters.Add(id)
+		} else {
+			others.Add(id)
+		}
+	}
+	text := sprintf("of the voters %s, only %s have acknowledged it", m.configText(config), m.setText(voters))
+	switch voters.Len() {
+	case 0:
+		text = sprintf("none of the voters %s has acknowledged it", m.configText(config))
+	case 1:
+		text = sprintf("of the voters %s, only %s has acknowledged it", m.configText(config), m.setText(voters))
+	}
+	if others.Len() > 0 {
+		text += sprintf("; a copy on %s does not count, since only voters do", m.setText(others))
+	}
+	return text
+}
+
+// weakestLogText writes the end of the least up-to-date log that a server may have. A candidate that is behind it is behind all.
+func (m *Machine) weakestLogText(ls *Logs) string {
+	if ls.any || ls.n < 2 {
+		return m.logsText(ls)
+	}
+	weakest := slices.MinFunc(ls.all(), func(a, b Log) int {
+		return cmp.Or(cmp.Compare(m.lastTerm(&a), m.lastTerm(&b)), cmp.Compare(a.End, b.End))
+	})
+	return m.logText(&weakest)
 }

@@ -44,6 +44,11 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 			hi := s.term.Hi
 			b.Message = sprintf("server %s entered term %d; no message that it received has a term above %d, and it began no election",
 				m.Name(s.id), term, hi.N)
+			if m.action.Kind == BecomeLeader {
+				b.Message = sprintf("server %s became leader of term %d without an election; it was never a candidate of that term", m.Name(s.id), term)
+			} else if m.ofState { // states show no messages
+				b.Message = sprintf("server %s entered term %d; it began no election, and could have learnt of no term above %d", m.Name(s.id), term, hi.N)
+			}
 			m.because(b, hi.By, sprintf("term %d", hi.N))
 			b.Allowed = sprintf("a term of at most %d; a pre-vote changes no term", hi.N)
 			m.finish(b, sprintf("is in term %d", term), FieldTerm)
@@ -78,7 +83,7 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 		m.because(b, lo.By, sprintf("term %d", lo.N))
 		m.because(b, s.rolesBy, "")
 		b.Allowed = sprintf("a term of at least %d", lo.N)
-		b.Help = "the term is persisted before any message that carries it (Raft Figure 2)"
+		b.Help = "the server must store its term before it sends it (Raft Figure 2)"
 		m.finish(b, sprintf("is in term %d", term), FieldTerm)
 	}
 }

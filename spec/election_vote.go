@@ -91,7 +91,7 @@ func (m *Machine) claimVote(s *server, c *State) {
 			if !m.ofState { // no state shows that a vote has arrived
 				b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
 			}
-			b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
+			b.Help = "the server must store its vote before it answers (Raft Figure 2)"
 			m.because(b, s.rolesBy, "")
 		}
 		b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
@@ -200,9 +200,12 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 // votesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
 func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string) {
 	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
-		own := m.logsText(&s.logs)
-		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own ends at %s and is more up to date",
-			m.Name(s.id), grant, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), own)
+		own, ends := m.weakestLogText(&s.logs), "ends at"
+		if own != m.logsText(&s.logs) {
+			ends = "reaches at least"
+		}
+		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own %s %s and is more up to date",
+			m.Name(s.id), grant, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), ends, own)
 		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
 		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)

@@ -64,7 +64,7 @@ func (m *Machine) keepsFormerCommit(s *server, a *Action) {
 	m.Because(b, s.startedAt, s.id, "restarts")
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
 	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
-	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+	b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
 	b.Fields = []Field{FieldLastIndex}
 	m.finish(b, sprintf("shows a log that ends at %d", m.written(end)))
 }

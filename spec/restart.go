@@ -263,7 +263,7 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 		m.because(b, d.proofBy, "log "+m.TipText(d.proof))
 		b.Allowed = sprintf("a log that ends at %d or later", m.written(d.proof.Index))
-		b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+		b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
 		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.Group.Shows&ShowsPersist == 0 {
 			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 			b.Help = "a leader may count its own copy only when that is persisted (thesis §10.2.1)"

@@ -136,7 +136,7 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 	m.because(b, s.logs.by, "log "+m.logsText(&s.logs))
 	m.becauseAnswered(b, leader)
 	b.Allowed = sprintf("a log that ends at %d or later after the restart", m.written(t.Index))
-	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+	b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
 	b.Fields = []Field{FieldCommit}
 	m.finish(b, sprintf("commits %d", m.written(n)))
 }
@@ -166,7 +166,7 @@ func (m *Machine) countsVotes(s *server) {
 		m.because(b, v.by, "")
 	}
 	b.Allowed = sprintf("term %d and votedFor %s after the restart", term, m.Name(s.id))
-	b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
+	b.Help = "the server must store its vote before it answers (Raft Figure 2)"
 	b.Fields = []Field{FieldAction, FieldRole}
 	m.finish(b, sprintf("becomes leader of term %d", term))
 }

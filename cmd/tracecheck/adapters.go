@@ -24,6 +24,7 @@ func newAdapters() *cobra.Command {
 		Example: `  tracecheck adapters
   tracecheck adapters vault
   tracecheck adapters -v`,
+		ValidArgsFunction: completeAdapters,
 		RunE: func(c *cobra.Command, names []string) error {
 			var parts []string
 			if len(names) == 0 {

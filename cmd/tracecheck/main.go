@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -122,12 +123,13 @@ To check your own Raft, write each server's state after every step, never on a t
 	root.SetVersionTemplate("tracecheck {{.Version}}\n")
 	root.Flags().Bool("version", false, "print the version") // declared here, or cobra would also take -v
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newCheck(in), newHunt(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(in), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
+	root.AddCommand(newCheck(in), newReplay(in), newHunt(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(in), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
 	root.SetOut(stdout) // the command for completion keeps the writer that it is made with
 	root.InitDefaultCompletionCmd()
 	root.SetHelpCommand(newHelp())
 	root.InitDefaultHelpCmd()
 	groupCommands(root)
+	addCompletions(root)
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {
 			c.Example = `  source <(tracecheck completion bash)
@@ -150,6 +152,9 @@ func flagError(c *cobra.Command, err error) error {
 	}
 	if meansFollow(unknown.GetSpecifiedName()) && c.Flags().Lookup("follow") != nil {
 		return exit{2, fmt.Errorf(`%w (did you mean "--follow"?)`, err)}
+	}
+	if format := unknown.GetSpecifiedName(); slices.Contains(formats, format) && c.Flags().Lookup("output") != nil {
+		return exit{2, fmt.Errorf(`%w (did you mean "-o %s"?)`, err, format)}
 	}
 	name := cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()) // HashiCorp's tools take one dash
 	if hint := source.VariableFor(name, c.Flags().Arg(0)); hint != "" && c.Name() == "check" {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/steps"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/report/html"
@@ -22,6 +23,7 @@ type output struct {
 	text   report.TextOptions
 	around *contextPrinter // text: the lines around a finding; nil if not asked for
 	page   *pageOutput     // nil unless the format is html
+	steps  *steps.View     // nil unless it is the view of replay, which -o cannot name
 }
 
 var formats = []string{"text", "json", "ndjson", "junit", "github", "markdown", "html", "itf", "tlc"}
@@ -77,7 +79,9 @@ func (f *checkFlags) checkNoOverwrite(traces []string) error {
 // are written in place, so that they can be read meanwhile.
 func (f *checkFlags) open(stdout io.Writer, endless bool) (outs outputs, err error) {
 	asked := f.outputs
-	if len(asked) == 0 {
+	if f.steps != nil {
+		outs = outputs{{format: "steps", steps: f.steps}}
+	} else if len(asked) == 0 {
 		asked = []string{"text"}
 	}
 	for _, o := range asked {
@@ -120,6 +124,8 @@ func (outs outputs) found(r *report.Report, f *report.Finding) error {
 		switch {
 		case o.around != nil: // it waits for the lines after it
 			o.around.finding(f)
+		case o.steps != nil:
+			err = o.steps.Found(r, f)
 		case o.format == "text":
 			err = report.Text(o.w, f, o.text)
 		case o.format == "ndjson":
@@ -135,16 +141,23 @@ func (outs outputs) found(r *report.Report, f *report.Finding) error {
 // foundAtEnd writes the findings that have waited for the end of their trace. Their causes are known by then.
 func (outs outputs) foundAtEnd(r *report.Report, findings []*report.Finding) error {
 	for _, o := range outs {
-		if o.format == "text" && o.around == nil {
-			if err := report.FindingsText(o.w, r, findings, o.text); err != nil {
-				return err
-			}
-			continue
+		if err := o.foundAtEnd(r, findings); err != nil {
+			return err
 		}
-		for _, f := range findings {
-			if err := (outputs{o}).found(r, f); err != nil {
-				return err
-			}
+	}
+	return nil
+}
+
+func (o *output) foundAtEnd(r *report.Report, findings []*report.Finding) error {
+	if o.steps != nil {
+		return o.steps.End(r, findings)
+	}
+	if o.format == "text" && o.around == nil {
+		return report.FindingsText(o.w, r, findings, o.text)
+	}
+	for _, f := range findings {
+		if err := (outputs{o}).found(r, f); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -219,7 +232,7 @@ func (outs outputs) finish(rs []*report.Report) error {
 // keep returns what is needed of a report at the end of the run. A folder may have thousands of traces that conform.
 func (outs outputs) keep(r *report.Report) *report.Report {
 	for _, o := range outs {
-		if o.format != "text" && o.format != "ndjson" {
+		if o.format != "text" && o.format != "ndjson" && o.steps == nil {
 			return r
 		}
 	}

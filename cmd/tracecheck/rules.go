@@ -72,7 +72,7 @@ func ruleNamed(name string) (*spec.Rule, error) {
 	}
 	var known, finders []string
 	for _, r := range allRules() {
-		if strings.EqualFold(r.ID, name) || strings.EqualFold(r.Name, name) {
+		if strings.EqualFold(r.ID, name) || strings.EqualFold(strings.ReplaceAll(r.Name, "-", ""), strings.ReplaceAll(name, "-", "")) {
 			return r, nil
 		}
 		known = append(known, r.ID, r.Name)
@@ -100,9 +100,10 @@ func newExplain() *cobra.Command {
   tracecheck explain election-safety
   tracecheck explain figure-8    # a situation that a test should cause
   tracecheck explain false-ack   # a classic bug that a recording may miss`,
-		Args: oneArgument("the id or the name of a rule"),
+		Args:              oneArgument("the id or the name of a rule"),
+		ValidArgsFunction: completeRules,
 		RunE: func(c *cobra.Command, args []string) error {
-			if text := cmp.Or(explainBug(args[0]), explainSituation(args[0])); text != "" {
+			if text := cmp.Or(explainBug(args[0]), explainSituation(args[0]), explainName(args[0])); text != "" {
 				_, err := io.WriteString(c.OutOrStdout(), text)
 				return err
 			}

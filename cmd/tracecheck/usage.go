@@ -61,7 +61,7 @@ var commandGroups = []struct {
 	heading  string
 	commands []string
 }{
-	{"Check a recording or a live log:", []string{"check", "demo", "mapping", "decode"}},
+	{"Check a recording or a live log:", []string{"check", "replay", "demo", "mapping", "decode"}},
 	{"Test your own Raft or specification:", []string{"hunt", "spec", "tlc"}},
 	{"Operate a cluster:", []string{"timeline", "survivors"}},
 	{"Look something up:", []string{"help", "explain", "rules", "adapters", "version", "completion"}},

@@ -3,6 +3,7 @@ package kraft
 import (
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -98,9 +99,9 @@ func (m *Machine) logBegins(n *node, a *Action) {
 	}
 	if m.check(StartHasSnapshot, truth) {
 		b := m.breach(StartHasSnapshot, n, spec.FieldLastIndex)
-		b.Message = sprintf("the log of server %s begins at offset %d, and its latest snapshot ends at %d", m.base.Name(n.id), a.Offset, a.Base)
+		b.Message = sprintf("%s begins at offset %d, and its latest snapshot ends at %d", m.logOfReplica(n.id), a.Offset, a.Base)
 		if a.Base == 0 {
-			b.Message = sprintf("the log of server %s begins at offset %d, and it has no snapshot", m.base.Name(n.id), a.Offset)
+			b.Message = sprintf("%s begins at offset %d, and it has no snapshot", m.logOfReplica(n.id), a.Offset)
 		}
 		b.Allowed = sprintf("a snapshot that ends at %d or later", a.Offset)
 		m.finish(b, sprintf("has a log that begins at %d", a.Offset))
@@ -174,7 +175,7 @@ func (m *Machine) contiguous(n *node, a *Action) {
 	}
 	if m.check(BatchesContiguous, truth.And(spec.Is(a.Offset > a.Base))) {
 		b := m.breach(BatchesContiguous, n, spec.FieldLastIndex)
-		b.Message = sprintf("in the log of server %s a batch begins at offset %d; the one before it ends at %d", m.base.Name(n.id), a.Base, d.end)
+		b.Message = sprintf("in %s a batch begins at offset %d; the one before it ends at %d", m.logOfReplica(n.id), a.Base, d.end)
 		m.because(b, d.ref, n.id, sprintf("a batch that ends at %d", d.end))
 		b.Allowed = sprintf("a batch that begins at %d", d.end)
 		m.finish(b, sprintf("a batch that begins at %d", a.Base))
@@ -190,7 +191,7 @@ func (m *Machine) epochRises(n *node, a *Action) {
 	}
 	if m.check(EpochsNeverFall, truth) {
 		b := m.breach(EpochsNeverFall, n, spec.FieldEntryTerm)
-		b.Message = sprintf("in the log of server %s the epoch falls from %d to %d at offset %d", m.base.Name(n.id), d.epoch, a.Epoch, a.Base)
+		b.Message = sprintf("in %s the epoch falls from %d to %d at offset %d", m.logOfReplica(n.id), d.epoch, a.Epoch, a.Base)
 		m.because(b, d.ref, n.id, sprintf("a batch of epoch %d", d.epoch))
 		b.Allowed = sprintf("epoch %d or later", d.epoch)
 		m.finish(b, sprintf("a batch of epoch %d", a.Epoch))
@@ -214,11 +215,11 @@ func (m *Machine) epochBegins(n *node, a *Action) {
 	}
 	if m.check(EpochBegins, truth) {
 		b := m.breach(EpochBegins, n, spec.FieldEntryTerm)
-		b.Message = sprintf("in the log of server %s epoch %d begins at offset %d without a LeaderChange record", m.base.Name(n.id), a.Epoch, a.Base)
+		b.Message = sprintf("in %s epoch %d begins at offset %d without a LeaderChange record", m.logOfReplica(n.id), a.Epoch, a.Base)
 		b.Allowed = sprintf("a control batch that begins with LeaderChange at offset %d", a.Base)
 		what := sprintf("a batch of epoch %d without it", a.Epoch)
 		if a.Kind == LeaderChangeHeld {
-			b.Message = sprintf("the log of server %s has a LeaderChange record at offset %d, in the middle of epoch %d", m.base.Name(n.id), a.Base, a.Epoch)
+			b.Message = sprintf("%s has a LeaderChange record at offset %d, in the middle of epoch %d", m.logOfReplica(n.id), a.Base, a.Epoch)
 			b.Allowed = "one LeaderChange record, at the start of the epoch"
 			what = sprintf("a LeaderChange record of epoch %d", a.Epoch)
 		}
@@ -392,4 +393,13 @@ func (m *Machine) quorumStateHeld(n *node, a *Action) {
 		m.votes(n, a.Epoch, a.Vote.Candidate.ID)
 	}
 	m.base.MaxTerm = max(m.base.MaxTerm, a.Epoch)
+}
+
+// logOfReplica names the log of a replica. Kafka's node ids are numbers, so a name without a digit only says where the log was found.
+func (m *Machine) logOfReplica(id spec.ID) string {
+	name := m.base.Name(id)
+	if strings.ContainsAny(name, "0123456789") {
+		return "the log of server " + name
+	}
+	return "the log from " + name
 }

@@ -18,9 +18,9 @@ func (m *Machine) votersHeld(n *node, set KeySet, offset uint64) {
 	}
 	if m.check(VotersChangeByOne, truth) {
 		b := m.breach(VotersChangeByOne, n, spec.FieldConfig)
-		b.Message = sprintf("in the log of server %s the voters go from %s to %s at offset %d", m.base.Name(n.id), m.keys(d.voters.Keys), m.keys(set.Keys), offset)
+		b.Message = sprintf("in %s the voters go from %s to %s at offset %d", m.logOfReplica(n.id), m.keys(d.voters.Keys), m.keys(set.Keys), offset)
 		if len(added) == len(removed) && slices.EqualFunc(added, removed, func(a, b Key) bool { return a.ID == b.ID }) {
-			b.Message = sprintf("in the log of server %s another directory takes the place of voter %s at offset %d", m.base.Name(n.id), m.keys(added), offset)
+			b.Message = sprintf("in %s another directory takes the place of voter %s at offset %d", m.logOfReplica(n.id), m.keys(added), offset)
 		}
 		m.because(b, d.votersRef, n.id, sprintf("lists the voters %s", m.keys(d.voters.Keys)))
 		b.Allowed = "one voter more, or one less"

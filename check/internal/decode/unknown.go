@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -59,6 +60,11 @@ func isModelTrace(head [][]byte) bool {
 	}
 	return beginsModelTrace().Match(text)
 }
+
+// lineOfTLC matches TLC's banner, and the title of a state in a trace that it prints.
+var lineOfTLC = lazy.MustCompile(`^(TLC2 Version |(State )?\d+: <(Initial predicate|\w.* line \d+, col )|STATE_\d+ ==)`)
+
+func isTextOfTLC(head [][]byte) bool { return slices.ContainsFunc(head, lineOfTLC().Match) }
 
 // whyNoLog says what a text is that no mapping could read, or returns "". A table with times may be an exported log.
 func whyNoLog(head [][]byte) string {
