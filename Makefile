@@ -146,7 +146,7 @@ docs: ## rewrite docs/rules.md, docs/cli.md, docs/adapters/mappings.md and docs/
 	go test ./cmd/tracecheck -run TestDocs -update
 
 # The packages whose tests are conversations in text files.
-conversations = $(shell go list -f '{{range .TestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}{{range .XTestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}' ./...)
+conversations = $(shell go list -f '{{range .TestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}' ./...)
 
 # The pages come after the samples, because docs/adapters/mappings.md quotes their verdicts.
 golden: ## rewrite every golden file; read the difference before you commit it

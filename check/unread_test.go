@@ -174,7 +174,7 @@ func TestNamedFields(t *testing.T) {
 // TestRefusals: a refusal says what the file is.
 func TestRefusals(t *testing.T) {
 	for text, want := range map[string]string{
-		`[{"a":1},{"a":2}]`: "this is a JSON array whose objects have no field with a log line",
+		`[{"a":1},{"a":2}]`: "no object looks like a step of Raft or has a field with a log line (the file has a JSON array)",
 		`{"rows":[` + strings.Repeat(`{"aaaaaaaaaaaaaaa1 became leader at term 2":1},`, 9) + "{}]}": "this is JSON with many records on a line",
 		"a,b,c\n1,2,3\n":             "this is a table without a column of log lines",
 		"7z\xbc\xaf\x27\x1c\x00\x04": "this is an archive; unpack it with 7z x",
