@@ -31,12 +31,13 @@ func (r *stateReader) compareMatchIndex() {
 	c := &r.a.After
 	var lacking spec.Set
 	for _, item := range r.byServer(keyMatch) {
-		if item.value.Type != gjson.Number || item.id == r.a.Server {
+		number, err := strconv.ParseInt(item.value.String(), 10, 64) // protobuf's JSON quotes it
+		if err != nil || item.id == r.a.Server {
 			continue
 		}
-		shown := uint64(max(item.value.Int(), 0))
+		shown := uint64(max(number, 0))
 		match := shown + c.CommitIndex - min(c.CommitIndex, r.numbers[keyCommit]) // as the paper counts
-		if match < c.CommitIndex || item.value.Int() < 0 {
+		if match < c.CommitIndex || number < 0 {
 			lacking.Add(item.id)
 		}
 		// Where a log counts from 0, many programs still begin with a matchIndex of 0.
