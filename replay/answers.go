@@ -77,7 +77,8 @@ func (b *answerBook) add(key answerKey, m *spec.Message) {
 		return
 	}
 	b.highest[key] = max(b.highest[key], m.Match)
-	if key.id = m.ID; m.Has&spec.MsgID != 0 {
+	key.id = m.ID
+	if m.Has&spec.MsgID != 0 {
 		if b.byID == nil || len(b.byID) == remembered {
 			b.byID = make(map[answerKey]uint64)
 		}

@@ -68,7 +68,10 @@ func (t *trial) guessesOfStates(r *spec.Rule) assume.List {
 
 // doubtTie doubts a finding that needs the order of two lines with the same time, and the later ones, which may follow from it.
 func (t *trial) doubtTie(f *Finding, a *spec.Action) {
-	if t.isMisplaced = t.isMisplaced || a.Flags&spec.Unplaced != 0 && !t.group.Apart; t.isMisplaced {
+	if a.Flags&spec.Unplaced != 0 && !t.group.Apart {
+		t.isMisplaced = true
+	}
+	if t.isMisplaced {
 		f.Doubt("two files have lines with the same time, which happened in the other order; write a finer time")
 	}
 }

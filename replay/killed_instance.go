@@ -165,8 +165,8 @@ func (k *instance) step(a *spec.Action) {
 	}
 }
 
-// arrives takes a message of the instance's server that another server has received. Its sender is not cut off.
-func (k *instance) arrives(m *spec.Message) {
+// noteArrival takes a message of the instance's server that another server has received. Its sender is not cut off.
+func (k *instance) noteArrival(m *spec.Message) {
 	switch {
 	case m.Type == spec.RequestVoteRequest:
 		k.disownCampaign(m.Term)

@@ -129,8 +129,8 @@ func TestKilledInstanceExplains(t *testing.T) {
 	assert.False(t, explains(spec.VoteKept, 2, 2, 5), "but only of its namesake")
 	assert.False(t, explains(spec.VoteKept, 1, 2, 6), "and only in a lower term")
 
-	k.arrives(&spec.Message{Type: spec.RequestVoteRequest, Term: 5})
+	k.noteArrival(&spec.Message{Type: spec.RequestVoteRequest, Term: 5})
 	assert.True(t, explains(spec.VoteKept, 1, 1, 6), "an older request says nothing about that campaign")
-	k.arrives(&spec.Message{Type: spec.RequestVoteRequest, Term: 6})
+	k.noteArrival(&spec.Message{Type: spec.RequestVoteRequest, Term: 6})
 	assert.False(t, explains(spec.VoteKept, 1, 1, 6), "the request has arrived, so the campaign was the new instance's")
 }

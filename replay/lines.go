@@ -141,7 +141,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	case spec.Send, spec.Receive:
 		l.message(w, a)
 	case spec.Timeout, spec.BecomePreCandidate:
-		t.campaigns(a.Kind)
+		t.countCampaign(a.Kind)
 		l.signs.campaigned = true
 	}
 	return replay
@@ -157,8 +157,8 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 		l.mixed("a configuration names a server twice")
 	}
 	if (a.Before.Has|a.After.Has)&spec.HasVote != 0 {
-		l.votes(w, a, &a.Before)
-		l.votes(w, a, &a.After)
+		l.checkVoteName(w, a, &a.Before)
+		l.checkVoteName(w, a, &a.After)
 	}
 	l.follow(w, a)
 	if l.seam.open {

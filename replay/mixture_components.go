@@ -15,7 +15,7 @@ type circle struct {
 	talksTo    spec.Set // the other ends of its messages. The only server of a cluster talks to itself
 }
 
-func (c *circle) talks(peer spec.ID) {
+func (c *circle) noteTalk(peer spec.ID) {
 	if peer != spec.Nil {
 		c.talksTo.Add(peer)
 	}

@@ -30,10 +30,10 @@ func (l *lines) onlyImpossibleStartsRemain() bool {
 	return allImpossible && r.lines >= longRound && slices.ContainsFunc(l.writers, gone)
 }
 
-// starts notes that a server starts.
-func (l *lines) starts(w *writer) {
+// noteStart notes that a server starts.
+func (l *lines) noteStart(w *writer) {
 	w.settled = false
-	l.fellByStarting(w)
+	l.noteFallAtStart(w)
 	if w.at.has != 0 {
 		w.fresh = true
 		w.at.ended = true
@@ -51,9 +51,9 @@ func (l *lines) starts(w *writer) {
 	l.round.starts++
 }
 
-// fellByStarting takes a server out of a suspected seam if it starts in the term to which it has just fallen back. etcd shows
+// noteFallAtStart takes a server out of a suspected seam if it starts in the term to which it has just fallen back. etcd shows
 // the term from its disk one line before it says that it starts.
-func (l *lines) fellByStarting(w *writer) {
+func (l *lines) noteFallAtStart(w *writer) {
 	a := l.action
 	hasData := w.at.term > l.group.Profile.BootstrapTerm
 	if hasData && a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm == w.at.term {
@@ -61,8 +61,8 @@ func (l *lines) fellByStarting(w *writer) {
 	}
 }
 
-// begins checks the first lines of a server that is new or has just restarted.
-func (l *lines) begins(w *writer, starts bool) {
+// checkBeginning checks the first lines of a server that is new or has just restarted.
+func (l *lines) checkBeginning(w *writer, starts bool) {
 	l.round.lines++
 	term := w.at.shown&spec.HasTerm != 0
 	if w.fresh {
@@ -83,7 +83,7 @@ func (l *lines) begins(w *writer, starts bool) {
 		l.endRound()
 	}
 	if w.heard.messages > 0 && term {
-		l.beginsLate(w)
+		l.checkLateBeginning(w)
 	}
 	w.settled = !w.fresh && w.heard.messages == 0
 }
@@ -102,7 +102,7 @@ func (l *lines) compareAcrossRestart(w *writer, before *shownState) {
 		return
 	}
 	w.met = true
-	if w.at.log == 0 && w.at.term < before.term { // it came back empty; see [lines.startedOver]
+	if w.at.log == 0 && w.at.term < before.term { // it came back empty; see [lines.checkStartOver]
 		w.lost = before.term
 	}
 	if !l.lostDurableState(&w.at, before) && !l.hasMore(&w.at, before) {
@@ -114,9 +114,9 @@ func (l *lines) compareAcrossRestart(w *writer, before *shownState) {
 	}
 }
 
-// startedOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
+// checkStartOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
 // term. Only a new cluster goes through the early terms again.
-func (l *lines) startedOver(w *writer, a *spec.Action) {
+func (l *lines) checkStartOver(w *writer, a *spec.Action) {
 	// Its own elections and its bootstrap say nothing about the cluster around it.
 	if w.lost == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return
@@ -136,9 +136,9 @@ type past struct {
 	helped bool   // a server of the same kind has reached it
 }
 
-// repeatsPast notices a server that is cut off, and wins a term that is over with only the help of its own kind. The next
+// noteRepeatedPast notices a server that is cut off, and wins a term that is over with only the help of its own kind. The next
 // cluster in the file does that. One lost disk does not: the winner then needs a vote from a server of another kind.
-func (l *lines) repeatsPast(w *writer, a *spec.Action) {
+func (l *lines) noteRepeatedPast(w *writer, a *spec.Action) {
 	switch {
 	case w.at.term > w.past.term:
 		w.past = past{}

@@ -172,8 +172,8 @@ func (t *trail) hasLog(now *spec.State, servers int) bool {
 // hasTerm reports whether a restarted server still has its term, and that is not the one it began with.
 func (t *trail) hasTerm(term uint64) bool { return term > t.beginning.term && term == t.at.term }
 
-// resumes detects a line that jumps back to the server's state before its restart.
-func (l *lines) resumes(w *writer, was *shownState, named bool) {
+// detectResumption detects a line that jumps back to the server's state before its restart.
+func (l *lines) detectResumption(w *writer, was *shownState, named bool) {
 	now := &w.at
 	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term // the term changed without the line that announces it
 	sharesFile := l.group.Guessed() && !l.group.Apart

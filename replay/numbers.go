@@ -32,7 +32,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 		if l.group.OfStates { // its reader has ruled out a second server of that name, and a new count
 			return false
 		}
-		l.late(w, a.Seq)
+		l.noteLate(w, a.Seq)
 		if a.Seq < last { // the server may count anew, after a restart whose line is missing
 			w.gap = true
 			w.steady = nil
@@ -92,7 +92,7 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 	} else {
 		w.early++
 	}
-	l.late(w, a.Seq)
+	l.noteLate(w, a.Seq)
 	if w.early == misread {
 		w.seq = a.Seq
 		w.early = 0
@@ -103,9 +103,9 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 	return false
 }
 
-// late records a late line. A single one can have many causes. But if two servers share a name, two rising sequences
+// noteLate records a late line. A single one can have many causes. But if two servers share a name, two rising sequences
 // alternate.
-func (l *lines) late(w *writer, seq uint64) {
+func (l *lines) noteLate(w *writer, seq uint64) {
 	// In 50, 7, 51, 8, the late lines rise (7, 8), and so do the others (50, 51). That is one turn.
 	if seq >= w.late && seq < w.over && w.over < w.seq {
 		l.signs.turns++

@@ -11,15 +11,15 @@ import (
 // onlyFalls is how many decreases indicate reverse order, if hardly anything increases.
 const onlyFalls = 4
 
-// falls counts how often terms and commit indexes decrease. If they rarely increase, the log is in reverse order.
-func (l *lines) falls(w *writer, was *shownState) {
+// countFalls counts how often terms and commit indexes decrease. If they rarely increase, the log is in reverse order.
+func (l *lines) countFalls(w *writer, was *shownState) {
 	isMergedByTime := l.group.Apart && l.undated.ref == 0
 	switch {
 	case (w.counts || isMergedByTime) && !l.looksForMixture(): // the order is certain, so the server itself has gone back
 		return
 	case w.at.term < was.term:
 		l.fell++
-		l.fallsBack()
+		l.noteFallBack()
 	case w.at.term == was.term && w.at.commit < was.commit:
 		l.fell++
 	case w.at.term > was.term || w.at.commit > was.commit:
@@ -46,8 +46,8 @@ type seam struct {
 	fallen spec.Set // the servers that have fallen back since the first of them did
 }
 
-// fallsBack notes that a server is in an earlier term and has not started again.
-func (l *lines) fallsBack() {
+// noteFallBack notes that a server is in an earlier term and has not started again.
+func (l *lines) noteFallBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
 	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting { // a majority, and at least two servers
@@ -118,9 +118,9 @@ func (l *lines) noteEarlyMessage(from *writer, a *spec.Action) {
 	}
 }
 
-// beginsLate checks the first line that shows a server's term. If others have already seen a later state, the logs
+// checkLateBeginning checks the first line that shows a server's term. If others have already seen a later state, the logs
 // were concatenated instead of merged.
-func (l *lines) beginsLate(w *writer) {
+func (l *lines) checkLateBeginning(w *writer) {
 	h := w.heard
 	w.heard = heard{}
 	shorterLog := w.at.has&spec.HasLastIndex != 0 && w.at.log < h.log

@@ -51,7 +51,8 @@ func (t *trial) hasCalls() bool { return t.calls || t.besideCalls && t.messageCh
 // beginCalls prepares a trial for its first call.
 func (t *trial) beginCalls() {
 	t.messageCheck = msgcheck.New(t.group)
-	if t.calls = t.shown.kinds == 0; t.calls {
+	t.calls = t.shown.kinds == 0
+	if t.calls {
 		t.others = nil
 		return
 	}

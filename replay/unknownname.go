@@ -48,9 +48,9 @@ func (l *lines) isServer(w *writer, id spec.ID) bool {
 	return w.known
 }
 
-// votes checks the name in a vote. If the servers are declared, a word like "none" means no vote. Otherwise the vote
+// checkVoteName checks the name in a vote. If the servers are declared, a word like "none" means no vote. Otherwise the vote
 // is unknown, because a server may have that name.
-func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
+func (l *lines) checkVoteName(w *writer, a *spec.Action, claim *spec.State) {
 	term := w.at.term
 	if claim.Has&spec.HasTerm != 0 {
 		term = claim.CurrentTerm

@@ -7,7 +7,7 @@ type FactKind uint8
 
 // What can become a fact.
 const (
-	Elected    FactKind = iota // Server leads Term; Tip is its log when it was elected, if Known
+	Elected    FactKind = iota // Server leads Term; Tip is its log when it was elected, if Known; otherwise Index, unless 0, is the first index after its log
 	Voted                      // Server's vote in Term went to Peer, and cannot be taken back
 	Persisted                  // Server handed its Term and its vote for Peer to stable storage
 	TermMoved                  // Server's currentTerm went from Old to Term, in one incarnation or across a restart
@@ -42,6 +42,12 @@ type Fact struct {
 	Hash    uint64
 	Ref     Ref // the line that made it a fact
 	Earlier Ref // Content: the older line; Diverged: where the logs diverged; Elected: Peer's line about the log; 0 for the current one
+}
+
+// leaderWithLength returns the fact that a server leads a term with a log of which only the last index is known. The fact has the
+// index after that, so that an empty log differs from an unknown one.
+func leaderWithLength(id ID, term, lastIndex uint64) *Fact {
+	return &Fact{Kind: Elected, Server: id, Term: term, Index: lastIndex + 1}
 }
 
 // AddFact records what became a fact with the current action.

@@ -25,8 +25,8 @@ func (m *Machine) noteHazard(name, format string, args ...any) {
 	m.Hazards = append(m.Hazards, Hazard{name, m.ref, sprintf(format, args...), 1})
 }
 
-// assumes records that the trace has a step for which Core.tla proves nothing.
-func (m *Machine) assumes(name string) {
+// noteAssumption records that the trace has a step for which Core.tla proves nothing.
+func (m *Machine) noteAssumption(name string) {
 	if !slices.Contains(m.Unproved, name) {
 		m.Unproved = append(m.Unproved, name)
 	}

@@ -69,8 +69,8 @@ func (m *Machine) Behind(b *Breach, f Field) {
 			m.because(b, s.vote.By, "votedFor "+m.Name(voted))
 		}
 	case FieldLastIndex:
-		if s.logs.n > 0 {
-			m.because(b, s.logs.by, "log "+m.logText(&s.logs.of[0]))
+		if s.logs.isBounded() {
+			m.because(b, s.logs.by, "log "+m.logText(s.logs.lastShown()))
 		}
 	case FieldCommit:
 		m.because(b, s.commit.Lo.By, sprintf("commit %d", m.written(s.commit.Lo.N)))
@@ -155,7 +155,7 @@ func (m *Machine) logsText(ls *Logs) string {
 
 // hasAt writes what the log of s has at an index: "has 5@2 there", or "ends at 4@2".
 func (m *Machine) hasAt(s *server, index uint64) string {
-	if l := &s.logs.of[0]; s.logs.n > 0 && index <= l.End {
+	if l := s.logs.lastShown(); s.logs.isBounded() && index <= l.End {
 		at, _ := m.Lineage.At(l.Base, index)
 		return "has " + m.TipText(at) + " there"
 	}

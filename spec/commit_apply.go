@@ -20,17 +20,17 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	return Fails
 }
 
-// restsOnCommit checks a step that requires s to have committed everything up to n.
-func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
+// checkRestsOnCommit checks a step that requires s to have committed everything up to n.
+func (m *Machine) checkRestsOnCommit(s *server, n uint64, rule *Rule) {
 	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
 	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.outlivedCommit(s, n):
 		m.decide(rule, Unknown)
-		m.commitsSameEntry(s, n)
+		m.checkCommitsSameEntry(s, n)
 	case m.mayBeCommitted(s, n) == Fails:
 		m.commitUnexplained(s, n, rule)
 	default:
-		m.commitsAtLeast(s, n, rule)
+		m.checkCommitsAtLeast(s, n, rule)
 	}
 }
 
@@ -49,13 +49,13 @@ func (m *Machine) apply(s *server, a *Action) {
 	if a.Index == 0 {
 		return
 	}
-	m.restsOnCommit(s, a.Index, ApplyCommitted)
-	m.inOrder(s, a.Index)
+	m.checkRestsOnCommit(s, a.Index, ApplyCommitted)
+	m.checkInOrder(s, a.Index)
 	// Find out which entry this is, so that it can be compared with what others apply at that index. Use the term on the
 	// line, or else the server's log.
 	t := Tip{Index: a.Index}
 	if a.Term != 0 {
-		if l, one := s.logs.one(); !one || a.Index <= l.End || l.Led != 0 {
+		if l, one := s.logs.one(); !one || a.Index <= l.End || l.mayBeLonger() {
 			m.claimEntryTerm(s, a.Index, a.Term, ApplyOwnLog)
 		}
 		t.Run = m.Lineage.Find(a.Term)
@@ -67,11 +67,11 @@ func (m *Machine) apply(s *server, a *Action) {
 		f.Known = true
 		f.Hash = a.Entries[0].Hash
 		if !a.HashedApart {
-			m.appliesLogged(s, t, f.Hash)
+			m.checkAppliesLogged(s, t, f.Hash)
 		}
 	}
 	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet {
-		m.appliesKind(s, t, &a.Entries[0])
+		m.checkAppliesKind(s, t, &a.Entries[0])
 	}
 	m.AddFact(&f)
 	if a.HasHash {
@@ -81,9 +81,9 @@ func (m *Machine) apply(s *server, a *Action) {
 	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
 }
 
-// appliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety
+// checkAppliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety
 // compares each later application with the first.
-func (m *Machine) appliesLogged(s *server, t Tip, hash uint64) {
+func (m *Machine) checkAppliesLogged(s *server, t Tip, hash uint64) {
 	logged := m.contents.at(t)
 	if logged == nil || !logged.fresh {
 		return
@@ -98,16 +98,16 @@ func (m *Machine) appliesLogged(s *server, t Tip, hash uint64) {
 	}
 }
 
-// appliesKind checks that the entry t is applied as a configuration only if it is one in the logs, and with the same voters.
-func (m *Machine) appliesKind(s *server, t Tip, e *Entry) {
+// checkAppliesKind checks that the entry t is applied as a configuration only if it is one in the logs, and with the same voters.
+func (m *Machine) checkAppliesKind(s *server, t Tip, e *Entry) {
 	if m.Group.Profile.ConfigOnApply && e.Kind != Configuration { // the state machine may turn a change down
 		return
 	}
-	m.keepsKind(s, e, t)
+	m.checkKeepsKind(s, e, t)
 }
 
-// inOrder checks that an entry is the next one to apply.
-func (m *Machine) inOrder(s *server, n uint64) {
+// checkInOrder checks that an entry is the next one to apply.
+func (m *Machine) checkInOrder(s *server, n uint64) {
 	if m.Group.Profile.AppliesCommandsOnly && m.skipsCommand(s, n-1, ApplyInOrder, "applies entry %d") {
 		return
 	}
@@ -135,7 +135,7 @@ func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
 
 // claimApplied checks the claim that s has applied everything up to n.
 func (m *Machine) claimApplied(s *server, n uint64) {
-	m.keepsApplied(s, n, ApplyInOrder, "shows lastApplied")
+	m.checkKeepsApplied(s, n, ApplyInOrder, "shows lastApplied")
 	switch {
 	case n <= s.commit.Lo.N:
 	case m.outlivedCommit(s, n):
@@ -144,7 +144,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	case m.mayHaveLoadedSnapshot(s, n):
 		m.decide(ApplyCommitted, Unknown)
 	default:
-		m.restsOnCommit(s, n, ApplyCommitted)
+		m.checkRestsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
 	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
@@ -160,8 +160,8 @@ func (m *Machine) outlivedCommit(s *server, n uint64) bool {
 	return anyStateOnDisk || !m.believes(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
 }
 
-// keepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
-func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, what string) {
+// checkKeepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
+func (m *Machine) checkKeepsApplied(s *server, n uint64, rule *Rule, what string) {
 	if b := m.breaks(rule, s, s.applied.keeps(n)); b != nil {
 		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), what, m.written(n), m.written(s.applied.Lo.N))
 		b.Allowed = sprintf("%d or more, until a restart", m.written(s.applied.Lo.N))
@@ -169,16 +169,16 @@ func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, what string) {
 	}
 }
 
-// repliesToClient replays a success reply to a client.
-func (m *Machine) repliesToClient(s *server, a *Action) {
+// replayClientReply replays a success reply to a client.
+func (m *Machine) replayClientReply(s *server, a *Action) {
 	if a.Index == 0 {
 		return
 	}
 	if a.Flags&Tentative != 0 {
-		m.repliesBeforeCommit(s, a.Index)
+		m.checkRepliesBeforeCommit(s, a.Index)
 		return
 	}
-	m.restsOnCommit(s, a.Index, AckImpliesCommitted)
+	m.checkRestsOnCommit(s, a.Index, AckImpliesCommitted)
 	m.reads.acknowledged.raise(a.Index, m.by)
 	if a.Term != 0 {
 		t := Tip{a.Index, m.Lineage.Find(a.Term)}
@@ -194,8 +194,8 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 	}
 }
 
-// repliesBeforeCommit checks a reply which promises only that s has an entry, as with Kafka's acks=1.
-func (m *Machine) repliesBeforeCommit(s *server, index uint64) {
+// checkRepliesBeforeCommit checks a reply which promises only that s has an entry, as with Kafka's acks=1.
+func (m *Machine) checkRepliesBeforeCommit(s *server, index uint64) {
 	if b := m.breaks(AckImpliesCommitted, s, m.mayReach(s, index).And(Unknown)); b != nil {
 		b.Message = sprintf("server %s told a client that it has entry %d; its log ends at %s", m.Name(s.id), m.written(index), m.logsText(&s.logs))
 		b.Allowed = "appending the entry first"
@@ -203,9 +203,9 @@ func (m *Machine) repliesBeforeCommit(s *server, index uint64) {
 	}
 }
 
-// afterOwnCommit checks a step that a leader may take only after it has committed an entry of its own term. Until
+// checkAfterOwnCommit checks a step that a leader may take only after it has committed an entry of its own term. Until
 // then its commit index may be stale.
-func (m *Machine) afterOwnCommit(s *server, rule *Rule, what string) {
+func (m *Machine) checkAfterOwnCommit(s *server, rule *Rule, what string) {
 	truth := Unknown
 	first := m.firstOwn(s)
 	if s.leads() && s.term.exact() && first != 0 {

@@ -12,8 +12,8 @@ type fall struct {
 	lateAnswer uint64 // the last term in which it received a lower acknowledgement after a higher one; 0 if there is none
 }
 
-// receives notes a request that sets the commit index to n.
-func (f *fall) receives(n uint64) {
+// noteRequest notes a request that sets the commit index to n.
+func (f *fall) noteRequest(n uint64) {
 	f.floor = min(f.floor, n)
 	f.unanswered++
 }
@@ -29,16 +29,16 @@ func leastCommit(msg *Message) uint64 {
 	return min(msg.Commit, msg.LogIndex+msg.Entries)
 }
 
-// answers notes the answer to a request. after is the state on its line.
-func (f *fall) answers(after *State) {
+// noteAnswer notes the answer to a request. after is the state on its line.
+func (f *fall) noteAnswer(after *State) {
 	f.unanswered = max(f.unanswered-1, 0)
 	if after.Has&HasCommit != 0 {
-		f.shows(after.CommitIndex)
+		f.noteCommit(after.CommitIndex)
 	}
 }
 
-// shows notes a commit index. Only a request that is still unanswered can lower it.
-func (f *fall) shows(n uint64) {
+// noteCommit notes a commit index. Only a request that is still unanswered can lower it.
+func (f *fall) noteCommit(n uint64) {
 	if f.unanswered == 0 {
 		f.floor = n
 	}

@@ -71,7 +71,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 	if m.mayCountAgain(s) {
 		s.commitFall.floor = min(s.commitFall.floor, max(m.firstOwn(s), 1))
 	}
-	s.mayEndLeadership()
+	s.recordLeadership()
 	limit := Any
 	if e := m.changeWithoutQuorum(s, s.holders); e != nil {
 		limit = e.tip.Index - 1
@@ -82,8 +82,8 @@ func (m *Machine) countAcknowledgements(s *server) {
 		return false
 	}
 	if s.anyAnswer || m.inForce(s, countBy) != Fails {
-		s.mayHaveCounted(Any, m.by)
-		s.othersHold(Any)
+		s.allowCountedCommit(Any, m.by)
+		s.noteOthersHold(Any)
 	}
 	if c, until := m.formerVoters(s); c != nil {
 		m.countBy(s, c, until)
@@ -94,8 +94,8 @@ func (m *Machine) countAcknowledgements(s *server) {
 // term that a majority of each voter set holds.
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
 	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstOwn(s) {
-		s.mayHaveCounted(min(agreed.N, upTo), agreed.By)
-		s.othersHold(s.agreedIn(c, s.id).N)
+		s.allowCountedCommit(min(agreed.N, upTo), agreed.By)
+		s.noteOthersHold(s.agreedIn(c, s.id).N)
 	}
 }
 

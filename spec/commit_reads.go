@@ -62,8 +62,8 @@ func (m *Machine) committedAfter(s *server) (highest Bound) {
 
 // read replays the answer to a read.
 func (m *Machine) read(s *server, a *Action) {
-	m.afterOwnCommit(s, ReadAfterOwnCommit, "serves a read")
-	m.readsCommitted(s, a.Index)
+	m.checkAfterOwnCommit(s, ReadAfterOwnCommit, "serves a read")
+	m.checkReadsCommitted(s, a.Index)
 	key := readKey{s.id, a.ReadID}
 	began, known := m.reads.waiting[key]
 	delete(m.reads.waiting, key)
@@ -73,20 +73,20 @@ func (m *Machine) read(s *server, a *Action) {
 		began = m.readBeginsNow(s)
 	}
 	if known || isOneStep {
-		m.readsFresh(s, a, began)
+		m.checkReadsFresh(s, a, began)
 	} else {
 		m.decide(readIsFresh, Unknown)
 	}
 	if !known {
-		m.assumes("fresh-reads")
+		m.noteAssumption("fresh-reads")
 	}
 	if !m.quiet {
 		m.reads.answered.raise(a.Index, m.by)
 	}
 }
 
-// readsFresh checks that the answer to a read reflects all that clients had learned when the read began.
-func (m *Machine) readsFresh(s *server, a *Action, began beganRead) {
+// checkReadsFresh checks that the answer to a read reflects all that clients had learned when the read began.
+func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
 	missed := began.acknowledged
 	how := "had acknowledged %d to a client"
 	if reflects(s, a, missed.N) != Fails && a.Index != 0 && began.answered.N > missed.N {
@@ -120,8 +120,8 @@ func (m *Machine) readsFresh(s *server, a *Action, began beganRead) {
 	m.finish(b, "answers it "+from, FieldEntryIndex, FieldRole)
 }
 
-// readsCommitted checks that s has committed the last entry that its answer reflects. Index 0 is unknown.
-func (m *Machine) readsCommitted(s *server, index uint64) {
+// checkReadsCommitted checks that s has committed the last entry that its answer reflects. Index 0 is unknown.
+func (m *Machine) checkReadsCommitted(s *server, index uint64) {
 	if index == 0 {
 		return
 	}

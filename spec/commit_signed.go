@@ -8,9 +8,9 @@ func (m *Machine) showsCommittable() bool {
 	return m.action.shows(HasCommittable)
 }
 
-// commitsSigned checks that a leader commits up to a signature. If the line does not show the last one, only an index
+// checkCommitsSigned checks that a leader commits up to a signature. If the line does not show the last one, only an index
 // between two known signatures can be rejected.
-func (m *Machine) commitsSigned(s *server, n uint64) {
+func (m *Machine) checkCommitsSigned(s *server, n uint64) {
 	betweenSignatures := n > s.committableIndex && n < s.nextSignatureIndex
 	if !s.leads() || !m.showsCommittable() && !betweenSignatures {
 		return
@@ -22,8 +22,8 @@ func (m *Machine) commitsSigned(s *server, n uint64) {
 	}
 }
 
-// offersSigned checks that a candidate asks for votes with the last signature of its log.
-func (m *Machine) offersSigned(s *server, msg *Message) {
+// checkOffersSigned checks that a candidate asks for votes with the last signature of its log.
+func (m *Machine) checkOffersSigned(s *server, msg *Message) {
 	if m.showsCommittable() && msg.LogIndex != s.committableIndex {
 		if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
 			b.Message = sprintf("server %s asked for votes with the signature at %d; the last one in its log is at %d", m.Name(s.id), m.written(msg.LogIndex), m.written(s.committableIndex))

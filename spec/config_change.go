@@ -3,7 +3,7 @@ package spec
 import "slices"
 
 // This file tracks which configuration each server uses, and checks that it changes by one voter or through a joint configuration
-// (Raft §6, thesis §4). s.configs[0] is the one before the current line, and s.configs[1] the one on it.
+// (Raft §6, thesis §4).
 
 // claimConfig checks the configuration that a line shows to be in force, and reports whether it has changed.
 func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
@@ -13,16 +13,16 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 		s.configIndex = end.Index
 		s.configRun = end.Run
 	}
-	changed = s.configs[1] != c.Config
+	changed = s.config() != c.Config
 	if changed {
-		m.followsByStep(s, m.Group.ConfigOf(s.configs[1]), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
+		m.checkFollowsByStep(s, m.Group.ConfigOf(s.config()), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
 		showsEachChange := !m.ofState || s.leads() // the state of a follower may skip some
 		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
-			m.assumes("joint-given-up")
+			m.noteAssumption("joint-given-up")
 		}
-		m.leavesConfig(s)
+		m.leaveConfig(s)
 	}
-	s.configs[1] = c.Config
+	s.configs[onLine] = c.Config
 	s.configAppliedAt = 0
 	s.configAt = m.ref
 	k := m.trail(c.Config)
@@ -30,9 +30,9 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	return changed
 }
 
-// configWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
+// noteConfigWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
 // implementation waits until it is applied.
-func (m *Machine) configWritten(s *server, e *Entry) {
+func (m *Machine) noteConfigWritten(s *server, e *Entry) {
 	k := m.trail(e.Config)
 	if !k.known && e.Index != 0 {
 		k.known = true
@@ -45,31 +45,31 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 		return
 	}
 	if e.Config == 0 || m.action.Flags&Tentative != 0 { // the line hides the voters, or the entry may be dropped
-		s.configs[1] = 0
+		s.configs[onLine] = 0
 		return
 	}
-	if was := s.configs[1]; was != e.Config {
+	if was := s.config(); was != e.Config {
 		if was != 0 && !m.sameVoters(was, e.Config) {
 			s.lastConfigEntry = configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id, was}
 		}
-		m.leavesConfig(s)
+		m.leaveConfig(s)
 	}
-	s.configs[1] = e.Config
+	s.configs[onLine] = e.Config
 	s.configAt = m.ref
 	s.configIndex = max(e.Index, 1)
 	s.configRun = m.Lineage.Find(e.Term)
 }
 
-// leavesConfig records that this line replaces the configuration of s.
-func (m *Machine) leavesConfig(s *server) {
+// leaveConfig records that this line replaces the configuration of s.
+func (m *Machine) leaveConfig(s *server) {
 	if m.Group.Shows&ShowsCommit == 0 {
 		m.countAcknowledgements(s) // it may have committed with the old majority
 	}
-	if m.Group.Profile.UncheckedConfigs && s.configs[1] != 0 {
-		m.assumes("active-configurations")
+	if m.Group.Profile.UncheckedConfigs && s.config() != 0 {
+		m.noteAssumption("active-configurations")
 	}
 	s.configSince = m.by
-	s.configWas = s.configs[1]
+	s.configWas = s.config()
 }
 
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
@@ -85,19 +85,19 @@ func (m *Machine) followConfig(s *server) {
 	switch {
 	case stillThere && e.tip.Index <= s.configIndex: // nothing newer is in the log
 	case has == Holds:
-		s.configs[1] = e.config
+		s.configs[onLine] = e.config
 		s.configIndex = e.tip.Index
 		s.configRun = e.tip.Run
 		s.configSince = Mark{e.ref, deedOf(&Action{Server: e.by})}
 	default:
-		s.configs[1] = 0
+		s.configs[onLine] = 0
 		s.configIndex = 0
 	}
 }
 
-// followsByStep checks that a configuration of s follows an old one by one voter, or through a
+// checkFollowsByStep checks that a configuration of s follows an old one by one voter, or through a
 // joint one. sure is false if there may have been others between them.
-func (m *Machine) followsByStep(s *server, old, next *Config, sure bool) {
+func (m *Machine) checkFollowsByStep(s *server, old, next *Config, sure bool) {
 	if old == nil || next == nil || m.Group.Profile.UncheckedConfigs {
 		return
 	}
@@ -123,8 +123,8 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
 }
 
-// oneAtATime checks that an earlier change is committed.
-func (m *Machine) oneAtATime(s *server, e *configEntry) {
+// checkOneAtATime checks that an earlier change is committed.
+func (m *Machine) checkOneAtATime(s *server, e *configEntry) {
 	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
 		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), m.written(s.commit.Lo.N))
 		m.Because(b, e.ref, s.id, "appends configuration "+m.configText(m.Group.ConfigOf(e.config)))
@@ -136,7 +136,7 @@ func (m *Machine) oneAtATime(s *server, e *configEntry) {
 // becauseConfig adds the line that changed the configuration of s, if few was a quorum before that change.
 func (m *Machine) becauseConfig(b *Breach, s *server, few Set) {
 	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(few) {
-		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.configs[1])))
+		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.config())))
 	}
 }
 
@@ -159,7 +159,7 @@ func singleStep(old, next *Config) Truth {
 // Unknown if the configuration is not known.
 func (m *Machine) inForce(s *server, is func(*Config) bool) Truth {
 	for i, id := range s.configs {
-		if i == 1 && id == s.configs[0] {
+		if i == onLine && id == s.configs[beforeLine] {
 			break
 		}
 		c := m.Group.ConfigOf(id)

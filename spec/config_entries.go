@@ -44,7 +44,7 @@ func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
 	}
 	e := configEntry{tip: t, config: c, ref: m.ref, by: by}
 	if a := m.action; a != nil && (a.Kind == ChangeConfiguration || a.Kind == ClientRequest) {
-		e.before = m.server(by).configs[0]
+		e.before = m.server(by).configs[beforeLine]
 	}
 	m.changes = slices.Insert(m.changes, i, e)
 	m.changes = m.changes[:min(len(m.changes), maxConfigEntries)]
@@ -85,7 +85,7 @@ func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
 func (m *Machine) mayHold(s *server, t Tip) Truth {
 	return s.logs.is(func(l *Log) Truth {
 		has := m.holds(&Log{Base: l.Base, End: l.End}, t)
-		if l.Least != 0 && l.Least <= t.Index { // the log may end before t
+		if l.mayEndBefore(t.Index) { // the log may end before t
 			return has.And(Unknown)
 		}
 		return has

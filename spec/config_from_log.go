@@ -2,7 +2,7 @@ package spec
 
 import "slices"
 
-// This file checks that the configuration which a server uses comes from an entry in its log (Raft §6). [Machine.configHasCause]
+// This file checks that the configuration which a server uses comes from an entry in its log (Raft §6). [Machine.checkConfigHasCause]
 // is the entry point.
 //
 // A trace rarely shows the kind of every entry. So a log has an opaque prefix, which may hide configurations, and a rest in which
@@ -62,8 +62,8 @@ func (m *Machine) opaquePrefix(log Tip) uint64 {
 	return log.Index
 }
 
-// configHasCause checks the configuration that a line shows against the log of s.
-func (m *Machine) configHasCause(s *server, c *State) {
+// checkConfigHasCause checks the configuration that a line shows against the log of s.
+func (m *Machine) checkConfigHasCause(s *server, c *State) {
 	if m.Group.Profile.UncheckedConfigs || m.quiet || m.electorate.hasChanged() {
 		return
 	}
@@ -81,7 +81,7 @@ func (m *Machine) configHasCause(s *server, c *State) {
 	switch {
 	case !logIsShown:
 		truth = m.lateLogsHaveConfig(s, c.Config)
-	case l.Least == 0:
+	case !l.mayBeShorter():
 		truth = m.logHasConfig(s, l.Base, c.Config)
 	}
 	changed := s.configSince.Ref == m.ref && s.configWas != 0
@@ -106,7 +106,7 @@ func (m *Machine) configHasCause(s *server, c *State) {
 func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
 	logs := m.logsAfterPending(s)
 	return logs.is(func(l *Log) Truth {
-		if !l.whole() || l.Least != 0 || l.Led != 0 {
+		if !l.exact() {
 			return Unknown
 		}
 		return m.logHasConfig(s, l.Base, c)
@@ -116,7 +116,7 @@ func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
 // settleConfig returns to a configuration that s showed while its log was open, now that a line shows the log. The log
 // may have moved on meanwhile, so any entry of any log explains the configuration.
 func (m *Machine) settleConfig(s *server) {
-	by, config := s.unexplainedConfig, s.configs[1]
+	by, config := s.unexplainedConfig, s.config()
 	l, one := s.logs.one()
 	if !one || !l.whole() {
 		return
@@ -144,12 +144,12 @@ func (m *Machine) setBaseConfig(s *server, log Tip, by Mark) {
 	opaque := m.opaquePrefix(log)
 	tip, known := m.Lineage.At(log, opaque)
 	entries, all := m.configsAfter(log, opaque)
-	c := m.Group.ConfigOf(s.configs[1])
+	c := m.Group.ConfigOf(s.config())
 	hasVoters := c != nil && c.hasVoters()
 	prefixIsKnown := known || opaque == 0
 	noChangeFollows := all && len(entries) == 0
 	if hasVoters && prefixIsKnown && noChangeFollows {
-		s.founding = founding{tip, s.configs[1], by}
+		s.founding = founding{tip, s.config(), by}
 	}
 }
 
@@ -233,7 +233,7 @@ func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
 	if b == nil {
 		return
 	}
-	shown := "configuration " + m.configText(m.Group.ConfigOf(s.configs[1]))
+	shown := "configuration " + m.configText(m.Group.ConfigOf(s.config()))
 	m.because(b, by, shown)
 	if e, has := m.latestConfigEntry(s); has == Holds {
 		last := m.configText(m.Group.ConfigOf(e.config))
@@ -253,8 +253,8 @@ func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
 	s.founding = founding{}
 }
 
-// keepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.
-func (m *Machine) keepsKind(s *server, e *Entry, t Tip) {
+// checkKeepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.
+func (m *Machine) checkKeepsKind(s *server, e *Entry, t Tip) {
 	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
 	isChange := func(c configEntry) bool { return c.tip == t }
 	stateMayOmitVoters := m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))

@@ -78,8 +78,8 @@ func (m *Machine) unapplied(s *server, log Tip, c *Config) (changes []configEntr
 	return changes
 }
 
-// countsOneBehind checks the configuration with which s counts a quorum for its log up to an index.
-func (m *Machine) countsOneBehind(s *server, index uint64, what string) {
+// checkCountsOneBehind checks the configuration with which s counts a quorum for its log up to an index.
+func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
 	if len(m.changes) < 2 || !m.Group.Profile.ConfigOnApply || s.configAppliedAt != 0 {
 		return
 	}
@@ -96,7 +96,7 @@ func (m *Machine) countsOneBehind(s *server, index uint64, what string) {
 		for _, e := range changes[:2] {
 			m.Because(b, e.ref, e.by, sprintf("shows configuration %s at %s", m.configText(m.Group.ConfigOf(e.config)), m.TipText(e.tip)))
 		}
-		m.explainLag(b, what, s.configs[1], changes[1].config, changes[0].config)
+		m.explainLag(b, what, s.config(), changes[1].config, changes[0].config)
 		m.finish(b, "counts a quorum", FieldAction, FieldConfig, FieldCommit)
 	}
 }
@@ -142,20 +142,20 @@ func (m *Machine) noteProposal(s *server, lowest uint64) {
 		m.proposed[n-1].tip = tip
 		return
 	}
-	change := proposedChange{lowest: lowest, tip: tip, from: s.configs[1], by: m.by}
+	change := proposedChange{lowest: lowest, tip: tip, from: s.config(), by: m.by}
 	m.proposed = append(m.proposed[max(0, len(m.proposed)+1-maxConfigEntries):], change)
 }
 
-// appliesProposal learns from the new configuration of s what it has proposed as leader.
-func (m *Machine) appliesProposal(s *server) {
+// applyProposal learns from the new configuration of s what it has proposed as leader.
+func (m *Machine) applyProposal(s *server) {
 	for i := range slices.Backward(m.proposed) {
 		p := &m.proposed[i]
 		if p.by.server() != s.id || p.lowest > s.commit.Lo.N {
 			continue
 		}
 		isThatChange := s.leadsTerm(m.Lineage.Run(p.tip.Run).Term) && p.to == 0 && p.from == s.configWas
-		if isThatChange && !m.sameVoters(p.from, s.configs[1]) {
-			p.to = s.configs[1]
+		if isThatChange && !m.sameVoters(p.from, s.config()) {
+			p.to = s.config()
 			m.judgeOutdatedWin(p)
 		}
 		return
@@ -170,26 +170,26 @@ func (m *Machine) twoBehind(s *server) (changes []*proposedChange) {
 	for i := range m.proposed {
 		p := &m.proposed[i]
 		isUnapplied := p.lowest > max(s.commit.Lo.N, m.action.After.CommitIndex) && m.mayHold(s, p.tip) == Holds
-		if isUnapplied && p.from != 0 && !m.sameVoters(p.from, s.configs[1]) {
+		if isUnapplied && p.from != 0 && !m.sameVoters(p.from, s.config()) {
 			changes = append(changes, p)
 		}
 	}
 	return changes
 }
 
-// campaignsOneBehind records a [Hazard] if s begins an election that it must not win.
-func (m *Machine) campaignsOneBehind(s *server) {
+// checkCampaignsOneBehind records a [Hazard] if s begins an election that it must not win.
+func (m *Machine) checkCampaignsOneBehind(s *server) {
 	if changes := m.twoBehind(s); changes != nil {
 		m.noteHazard("outdated-configuration", "server %s campaigns under configuration %s, although its log has the change to %s and another after it",
-			m.Name(s.id), m.configText(m.Group.ConfigOf(s.configs[1])), m.configText(m.Group.ConfigOf(changes[0].from)))
+			m.Name(s.id), m.configText(m.Group.ConfigOf(s.config())), m.configText(m.Group.ConfigOf(changes[0].from)))
 	}
 }
 
-// winsOneBehind checks the configuration under which s wins.
-func (m *Machine) winsOneBehind(s *server) {
-	m.countsOneBehind(s, s.logs.of[0].Base.Index, "became Leader")
+// checkWinsOneBehind checks the configuration under which s wins.
+func (m *Machine) checkWinsOneBehind(s *server) {
+	m.checkCountsOneBehind(s, s.logs.lastShown().Base.Index, "became Leader")
 	for _, p := range m.twoBehind(s) {
-		p.outdated, p.wonBy = s.configs[1], m.by
+		p.outdated, p.wonBy = s.config(), m.by
 		m.judgeOutdatedWin(p)
 	}
 }

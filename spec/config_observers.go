@@ -35,12 +35,12 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	}
 	keepsShownConfig := !m.ofState && s.configAt != 0
 	switch e := &m.electorate; {
-	case m.logs(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its states show them
+	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its states show them
 	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change
 		s.configs = [2]ConfigID{e.before, e.now}
 	case e.now != 0:
 		s.configs = [2]ConfigID{e.now, e.now}
-	case m.logs(conventions.FixedVoters):
+	case m.hasConvention(conventions.FixedVoters):
 		s.configs = [2]ConfigID{m.Group.Voters, m.Group.Voters}
 	case m.Group.Conventions.Denies(conventions.FixedVoters): // the lines do not show to which voters it has changed
 		s.configs = [2]ConfigID{}
@@ -65,7 +65,7 @@ func (m *Machine) changeSuffrage(s *server, change Suffrage) {
 		s.observerSince = m.ref
 	}
 	m.electorate.changedAt = m.ref
-	m.assumes("instant-voters")
+	m.noteAssumption("instant-voters")
 	before := cmp.Or(m.electorate.now, m.Group.Voters)
 	c := m.Group.ConfigOf(before)
 	if c == nil || len(c.Quorums) != 1 {

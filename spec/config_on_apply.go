@@ -8,34 +8,34 @@ func (m *Machine) isJoint(c ConfigID) bool { return m.Group.configs[c].Joint() }
 
 // givesUpJoint reports whether the next configuration takes s from a joint one back to the voters from before it.
 func (m *Machine) givesUpJoint(s *server, next ConfigID) bool {
-	return m.isJoint(s.configs[1]) && !m.sameVoters(s.configs[1], next) && m.sameVoters(s.configWas, next)
+	return m.isJoint(s.config()) && !m.sameVoters(s.config(), next) && m.sameVoters(s.configWas, next)
 }
 
-// winsUnder takes the configuration that the line of an election shows. If it counts only once it is applied, it is checked now,
+// takeElectionConfig takes the configuration that the line of an election shows. If it counts only once it is applied, it is checked now,
 // because the rest of the line no longer sees it change.
-func (m *Machine) winsUnder(s *server, c ConfigID) {
+func (m *Machine) takeElectionConfig(s *server, c ConfigID) {
 	if m.Group.Profile.ConfigOnApply {
 		m.claim(s, &State{Has: HasConfig, Config: c})
 	}
-	s.configs[1] = c
+	s.configs[onLine] = c
 }
 
-// configApplied checks that the entry of an applied configuration is committed.
-func (m *Machine) configApplied(s *server, c ConfigID) {
+// checkConfigApplied checks that the entry of an applied configuration is committed.
+func (m *Machine) checkConfigApplied(s *server, c ConfigID) {
 	entry := m.entryOfConfig(s, c)
 	inLog := m.appliesInOrder(s, c)
 	entry.raise(inLog, Mark{})
-	m.appliesProposal(s)
+	m.applyProposal(s)
 	m.trail(c).known = true // if no line has shown its entry, it was there before any entry that a line shows
 	if s.configWas == 0 {
-		m.recallsCommittedConfig(s, inLog)
+		m.checkRecallsCommittedConfig(s, inLog)
 	}
 	if entry.N == 0 || s.configWas == 0 {
 		return
 	}
 	b := m.breaks(configAppliedAfterCommit, s, m.mayBeCommitted(s, entry.N))
 	if b == nil {
-		m.commitsAtLeast(s, entry.N, CommitQuorum)
+		m.checkCommitsAtLeast(s, entry.N, CommitQuorum)
 		return
 	}
 	was := m.configText(m.Group.ConfigOf(s.configWas))
@@ -48,33 +48,33 @@ func (m *Machine) configApplied(s *server, c ConfigID) {
 	m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
 }
 
-// commitsBeforeApplying checks a leader whose line shows both a new configuration and the commit of its entry. The new voters
+// checkCommitsBeforeApplying checks a leader whose line shows both a new configuration and the commit of its entry. The new voters
 // cannot have counted for that entry.
-func (m *Machine) commitsBeforeApplying(s *server, c *State) {
-	next := s.configs[1]
+func (m *Machine) checkCommitsBeforeApplying(s *server, c *State) {
+	next := s.config()
 	entry := m.trail(next).index
 	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
 	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
 	if seesEachChange && s.leads() && commitsEntryNow {
-		s.configs[1] = s.configs[0]
+		s.configs[onLine] = s.configs[beforeLine]
 		wasCommitted := func(e *configEntry) bool { return e.tip.Index <= s.commit.Lo.N }
-		if e, _ := m.lastConfigAfter(s.logs.of[0].Base, 0, wasCommitted); e != nil && m.ofState { // the step may have applied that first
-			s.configs[1] = e.config
+		if e, _ := m.lastConfigAfter(s.logs.lastShown().Base, 0, wasCommitted); e != nil && m.ofState { // the step may have applied that first
+			s.configs[onLine] = e.config
 		}
-		m.commitsAtLeast(s, entry, nil)
-		s.configs[1] = next
+		m.checkCommitsAtLeast(s, entry, nil)
+		s.configs[onLine] = next
 	}
 }
 
-// recallsCommittedConfig checks the first configuration that s shows after a restart, whose entry is at an index or later. It
+// checkRecallsCommittedConfig checks the first configuration that s shows after a restart, whose entry is at an index or later. It
 // may have forgotten its commit index, but somebody must have committed that entry.
-func (m *Machine) recallsCommittedConfig(s *server, index uint64) {
+func (m *Machine) checkRecallsCommittedConfig(s *server, index uint64) {
 	entry, isKnown := m.entryAt(s, index)
 	if !isKnown || !m.seesEveryCommit() {
 		return
 	}
 	if b := m.breaks(configAppliedAfterCommit, s, m.committedAnywhere(entry)); b != nil {
-		now := m.configText(m.Group.ConfigOf(s.configs[1]))
+		now := m.configText(m.Group.ConfigOf(s.config()))
 		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed", m.Name(s.id), now, m.TipText(entry))
 		m.Because(b, s.startedAt, s.id, "restarts")
 		b.Allowed = "the last configuration that is committed"

@@ -9,10 +9,10 @@ import "slices"
 //   - It comes back with an empty disk while it still counts as a voter.
 //   - It wins or commits without a majority of earlier voters that still count.
 
-// winsUnderFirstConfig checks that all servers which win without a configuration from a leader have the same one.
-func (m *Machine) winsUnderFirstConfig(s *server) {
+// checkWinsUnderFirstConfig checks that all servers which win without a configuration from a leader have the same one.
+func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 	l, one := s.logs.one()
-	isShown := one && l.whole() && m.Group.ConfigOf(s.configs[1]) != nil
+	isShown := one && l.whole() && m.Group.ConfigOf(s.config()) != nil
 	if !isShown || m.Group.Shows&ShowsSends == 0 || m.electorate.hasChanged() {
 		return
 	}
@@ -20,15 +20,15 @@ func (m *Machine) winsUnderFirstConfig(s *server) {
 	leadsBootstrapTerm := s.term.Hi.N <= m.Group.Profile.BootstrapTerm                 // its entries cannot be told from bootstrapped ones
 	lacksBootstrap := l.End == 0 && m.Lineage.Find(m.Group.Profile.BootstrapTerm) != 0 // others may take those entries for committed
 	if isBootstrapped || leadsBootstrapTerm || lacksBootstrap {
-		m.assumes("bootstrap")
+		m.noteAssumption("bootstrap")
 	}
 	if !isBootstrapped && m.mayHaveConfigFromLeader(s, l.Base) {
 		return
 	}
 	switch {
 	case m.firstConfig.config == 0:
-		m.firstConfig = founding{config: s.configs[1], by: m.by}
-	case m.sameVoters(m.firstConfig.config, s.configs[1]):
+		m.firstConfig = founding{config: s.config(), by: m.by}
+	case m.sameVoters(m.firstConfig.config, s.config()):
 		m.decide(oneFirstConfig, Holds)
 	default:
 		m.reportSecondBootstrap(s)
@@ -40,7 +40,7 @@ func (m *Machine) mayHaveConfigFromLeader(s *server, log Tip) bool {
 	opaqueEnd := m.opaquePrefixByPromise(log)
 	opaque, _ := m.Lineage.At(log, opaqueEnd)
 	knowsLeadersEntries := opaqueEnd == 0 || opaque.Run != 0 && m.isBeforeLeaders(opaque)
-	entry, all := m.entryForConfig(log, opaque.Index, s.configs[1])
+	entry, all := m.entryForConfig(log, opaque.Index, s.config())
 	return entry != nil || !all || !knowsLeadersEntries
 }
 
@@ -50,7 +50,7 @@ func (m *Machine) reportSecondBootstrap(s *server) {
 	if b == nil {
 		return
 	}
-	own, groups := m.configText(m.Group.ConfigOf(s.configs[1])), m.configText(first)
+	own, groups := m.configText(m.Group.ConfigOf(s.config())), m.configText(first)
 	b.Message = sprintf("server %s became Leader under configuration %s, which no leader has given it; the group began with %s, so it is founded twice",
 		m.Name(s.id), own, groups)
 	m.because(b, m.firstConfig.by, "configuration "+groups)
@@ -65,8 +65,8 @@ func (m *Machine) isBootstrapTerm(term uint64) bool {
 	return term <= m.Group.Profile.BootstrapTerm && m.leaderOf(term) == Nil
 }
 
-// comesBackEmpty checks that the removal of s is committed before it restarts with an empty disk. c is its state after that.
-func (m *Machine) comesBackEmpty(s *server, c *State) {
+// checkEmptyReturn checks that the removal of s is committed before it restarts with an empty disk. c is its state after that.
+func (m *Machine) checkEmptyReturn(s *server, c *State) {
 	if !m.losesPromise(s, c) { // its log may never have had an entry
 		return
 	}
@@ -89,7 +89,7 @@ func (m *Machine) comesBackEmpty(s *server, c *State) {
 	seesCommit := seesChanges && m.seesEveryCommit()
 	b := m.breaks(wipedAfterRemoval, s, truth.unless(!seesCommit))
 	if b == nil {
-		m.assumes("wiped-server")
+		m.noteAssumption("wiped-server")
 		return
 	}
 	b.Message = sprintf("server %s restarted with an empty disk; its removal at %s is not committed, so quorums still count on its votes and entries",
@@ -161,5 +161,5 @@ func (m *Machine) decidingConfig(s *server, agree func(index uint64) Set) *Confi
 	if e := m.changeWithoutQuorum(s, agree); e != nil {
 		return m.Group.ConfigOf(e.before)
 	}
-	return m.Group.ConfigOf(s.configs[1])
+	return m.Group.ConfigOf(s.config())
 }

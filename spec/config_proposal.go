@@ -2,13 +2,12 @@ package spec
 
 import "slices"
 
-// This file checks a leader that proposes a change of the voters (Raft §6, thesis §4). [Machine.proposesConfig] is the entry point.
-// s.configs[1] is the configuration that s uses now. A simple configuration has one set of voters. A joint one has several, and needs
-// a majority of each.
+// This file checks a leader that proposes a change of the voters (Raft §6, thesis §4). [Machine.checkConfigProposal] is the entry point.
+// A simple configuration has one set of voters. A joint one has several, and needs a majority of each.
 
-// proposesConfig checks a leader that proposes configurations. The previous one must be committed, and so must an
+// checkConfigProposal checks a leader that proposes configurations. The previous one must be committed, and so must an
 // entry of its own term (the single-server bug of 2015). Each new one must be a single step away.
-func (m *Machine) proposesConfig(s *server, a *Action) {
+func (m *Machine) checkConfigProposal(s *server, a *Action) {
 	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
 		return
 	}
@@ -26,14 +25,14 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 		switch {
 		case keepsVoters || m.Group.Profile.ConfigOnApply: // learners are in no majority, so only changes of the voters have to wait
 		case earlier != nil:
-			m.oneAtATime(s, &configEntry{tip: Tip{earlier.Index, m.Lineage.Find(earlier.Term)}, config: earlier.Config})
+			m.checkOneAtATime(s, &configEntry{tip: Tip{earlier.Index, m.Lineage.Find(earlier.Term)}, config: earlier.Config})
 		default:
-			m.waitsForCommits(s, next)
+			m.checkWaitsForCommits(s, next)
 		}
 		if !keepsVoters && voters != 0 && changes[i].Index != 0 {
 			earlier = &changes[i]
 		}
-		m.followsByStep(s, m.Group.ConfigOf(voters), m.Group.ConfigOf(next), isSure)
+		m.checkFollowsByStep(s, m.Group.ConfigOf(voters), m.Group.ConfigOf(next), isSure)
 		voters = next
 	}
 }
@@ -65,25 +64,25 @@ func (m *Machine) newChanges(s *server, a *Action) (changes []Entry, isNew bool)
 // also if configurations count only once they are applied.
 func (m *Machine) votersToChange(s *server, next ConfigID) ConfigID {
 	if !m.Group.Profile.ConfigOnApply {
-		return s.configs[1]
+		return s.config()
 	}
 	last, has := m.latestConfigEntry(s)
 	switch {
-	case has == Fails || m.sameVoters(last.config, s.configs[1]):
-		return s.configs[1]
+	case has == Fails || m.sameVoters(last.config, s.config()):
+		return s.config()
 	case has == Unknown || next == 0:
 		return 0
 	}
 	// The state machine may have turned a committed change down, or a later entry that no line shows may have replaced it.
 	mayBeVoid := m.mayBeCommitted(s, last.tip.Index) != Fails
 	if mayBeVoid && singleStep(m.Group.ConfigOf(last.config), m.Group.ConfigOf(next)) == Fails {
-		return s.configs[1]
+		return s.config()
 	}
 	return last.config
 }
 
-// waitsForCommits checks that leader s has committed what it must before it changes the voters.
-func (m *Machine) waitsForCommits(s *server, next ConfigID) {
+// checkWaitsForCommits checks that leader s has committed what it must before it changes the voters.
+func (m *Machine) checkWaitsForCommits(s *server, next ConfigID) {
 	l, one := s.logs.one()
 	e, has := m.latestConfigEntry(s)
 	if !one || has == Holds && m.sameVoters(e.config, next) {
@@ -91,30 +90,30 @@ func (m *Machine) waitsForCommits(s *server, next ConfigID) {
 	}
 	if has == Holds && !m.isSimpleConfig(e.config) {
 		if first := m.firstWithVoters(s, e); first != nil {
-			m.oneAtATime(s, first)
+			m.checkOneAtATime(s, first)
 		}
 	} else if m.mayHold(s, s.lastConfigEntry.tip) == Holds {
-		m.oneAtATime(s, &s.lastConfigEntry)
+		m.checkOneAtATime(s, &s.lastConfigEntry)
 	}
-	if m.isSimpleConfig(next) && m.isSimpleConfig(s.configs[1]) { // a joint change is safe in any term
-		m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
+	if m.isSimpleConfig(next) && m.isSimpleConfig(s.config()) { // a joint change is safe in any term
+		m.checkAfterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
 	}
 	change, before := m.lastChange(s, l)
 	if change != nil && m.believes(ShowsConfigLog) {
 		// The change may be an earlier leader's. If a server has committed it, s may know that from its disk.
 		if m.isSimpleConfig(change.config) && m.isJoint(next) && change.tip.Index > m.MaxCommit {
-			m.oneAtATime(s, change)
+			m.checkOneAtATime(s, change)
 		}
-		m.finishesJoint(s, before, change, m.Group.ConfigOf(next))
+		m.checkFinishesJoint(s, before, change, m.Group.ConfigOf(next))
 	}
-	if m.isJoint(s.configs[1]) {
-		m.leavesJoint(s, before, next)
+	if m.isJoint(s.config()) {
+		m.checkLeavesJoint(s, before, next)
 	}
 }
 
-// finishesJoint checks that a leader goes on from a joint configuration to its new voters, and not back to the old ones.
+// checkFinishesJoint checks that a leader goes on from a joint configuration to its new voters, and not back to the old ones.
 // The configuration before it says which those are, since a line may show the two sets in any order.
-func (m *Machine) finishesJoint(s *server, before *Config, change *configEntry, next *Config) {
+func (m *Machine) checkFinishesJoint(s *server, before *Config, change *configEntry, next *Config) {
 	joint := m.Group.ConfigOf(change.config)
 	incoming := slices.DeleteFunc(slices.Clone(joint.Quorums), before.has)
 	knowsNewVoters := len(joint.Quorums) == 2 && len(incoming) == 1
@@ -138,16 +137,16 @@ func (m *Machine) finishesJoint(s *server, before *Config, change *configEntry, 
 	m.finish(b, "proposes configuration "+m.configText(next), FieldConfig)
 }
 
-// leavesJoint checks any way out of a joint configuration, also of the group's first, or of one with three sets. before is the
+// checkLeavesJoint checks any way out of a joint configuration, also of the group's first, or of one with three sets. before is the
 // configuration that came before it, or nil. No other leader may have left it for voters whose quorums need not overlap.
-func (m *Machine) leavesJoint(s *server, before *Config, next ConfigID) {
-	joint, voters := m.Group.ConfigOf(s.configs[1]), m.Group.ConfigOf(next)
+func (m *Machine) checkLeavesJoint(s *server, before *Config, next ConfigID) {
+	joint, voters := m.Group.ConfigOf(s.config()), m.Group.ConfigOf(next)
 	incoming := joint.Quorums[:1] // as the line has named them
 	if before != nil {
 		incoming = slices.DeleteFunc(slices.Clone(joint.Quorums), before.has)
 	}
 	if isForwards := len(joint.Quorums) == 2 && len(incoming) == 1 && voters.has(incoming[0]); !isForwards {
-		m.assumes("joint-given-up")
+		m.noteAssumption("joint-given-up")
 	}
 	rival := m.rivalChange(s, voters)
 	if rival == nil {
@@ -173,7 +172,7 @@ func (m *Machine) rivalChange(s *server, next *Config) *configEntry {
 		e := &m.changes[i]
 		term, _ := m.Lineage.Term(e.tip)
 		isOutdated := e.tip.Index <= m.MaxCommit || m.Lineage.Run(m.stated.run).Term > term
-		isRival := m.sameVoters(e.before, s.configs[1]) && term < s.term.Lo.N && m.mayHold(s, e.tip) == Fails
+		isRival := m.sameVoters(e.before, s.config()) && term < s.term.Lo.N && m.mayHold(s, e.tip) == Fails
 		if isRival && !isOutdated && singleStep(m.Group.ConfigOf(e.config), next) == Fails {
 			return e
 		}

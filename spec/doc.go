@@ -41,6 +41,9 @@
 // The package does no I/O, starts no goroutine, reads no clock and imports only the standard library. Files and
 // formats belong to package ingest and the adapters.
 //
+// A method whose name begins with check is a guard, and may report a breach. One with allow widens what a server may have done, and
+// one with try changes the state if that explains the line, and reports whether it did. One with may only answers a question.
+//
 // Names follow Ongaro and Ousterhout's paper ("In Search of an Understandable Consensus Algorithm", cited as Raft
 // §n), Ongaro's dissertation (cited as thesis §n) and his TLA+ module raft.tla. 43@2 means entry 43, written in term
 // 2.

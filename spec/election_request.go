@@ -3,59 +3,59 @@ package spec
 // This file checks a request for a vote or a pre-vote: it must offer the last entry of its sender's own log (raft.tla RequestVote,
 // Raft §5.4.1).
 
-// asksForVote replays RequestVote.
-func (m *Machine) asksForVote(s *server, msg *Message) {
-	m.needsRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
+// replayVoteRequest replays RequestVote.
+func (m *Machine) replayVoteRequest(s *server, msg *Message) {
+	m.requireRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
 	s.inferRole(Candidate, m.by)
 	if msg.Has&logPlace != logPlace {
 		return
 	}
 	if m.Group.Profile.SignedCommits {
-		m.offersSigned(s, msg)
+		m.checkOffersSigned(s, msg)
 		return
 	}
 	outranksWithoutEntries := msg.LogIndex == 0 && msg.LogTerm > max(m.Group.Profile.BootstrapTerm, 1)
-	if outranksWithoutEntries && m.emptyLogHasTerm(s, msg) {
+	if outranksWithoutEntries && s.logs.reach(1) == Fails { // the log must be known to be empty: one that counts from 0 looks the same
+		m.reportEmptyLogWithTerm(s, msg)
 		return
 	}
-	if msg.LogTerm >= msg.Term && m.ignoredRequests(s, msg.LogIndex, msg.LogTerm) {
-		m.wrongLog(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	// A pending request may hold the offered entry. But if that is of the election's term or later, taking it would have made s a
+	// follower there, so that request is no excuse.
+	if msg.LogTerm >= msg.Term && m.needsPendingRequest(s, msg.LogIndex, msg.LogTerm) {
+		s.ruleOutPendingRequests()
+		m.reportWrongLog(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	}
-	m.logEnds(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	m.checkLogEnd(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	if msg.LogTerm == 0 {
-		m.endsInTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
+		m.checkLastTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
 	}
-	s.mayAppend(0) // it is no longer a leader
+	s.stopAppending() // it is no longer a leader
+	// Count the rule as exercised, also where the log is unchanged and nothing above has decided it.
 	m.decide(CandidateOffersOwnLog, Holds)
 }
 
-// emptyLogHasTerm reports a vote request that gives an empty log a term, with which it would outrank real entries. It
-// reports whether s is known to have none.
-func (m *Machine) emptyLogHasTerm(s *server, msg *Message) bool {
-	if s.logs.reach(1) != Fails { // a log that counts from 0 looks the same
-		return false
-	}
+// reportEmptyLogWithTerm reports a vote request that gives an empty log a term, with which it would outrank real entries.
+func (m *Machine) reportEmptyLogWithTerm(s *server, msg *Message) {
 	if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
 		b.Message = sprintf("server %s asked %s for its vote with a last entry of term %d; its log is empty", m.Name(s.id), m.Name(msg.To), msg.LogTerm)
 		b.Allowed = "lastLogTerm 0"
 		m.finish(b, "asks for a vote", FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm)
 	}
-	return true
 }
 
-// asksForPreVote checks the log that a request for a pre-vote offers. The request may be older than its line, so it
+// checkPreVoteRequest checks the log that a request for a pre-vote offers. The request may be older than its line, so it
 // narrows nothing.
-func (m *Machine) asksForPreVote(s *server, msg *Message) {
+func (m *Machine) checkPreVoteRequest(s *server, msg *Message) {
 	if msg.Has&logPlace != logPlace || m.Group.Profile.SignedCommits || s.snapshot.loading {
 		return
 	}
-	late := s.logs
+	logs := s.logs
 	if s.logShownAt != m.ref { // it may have handled a request since
-		late = m.logsAfterPending(s)
+		logs = m.logsAfterPending(s)
 	}
 	mayBeOld := m.Group.Profile.SendsAfterStepDown || !m.believes(ShowsRestart)
-	truth := late.is(func(l *Log) Truth {
-		if !l.whole() || l.Least != 0 || l.Led != 0 {
+	truth := logs.is(func(l *Log) Truth {
+		if !l.exact() {
 			return Unknown
 		}
 		// A log that it had before is not more up to date than the one that it has now.

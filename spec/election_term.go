@@ -15,11 +15,11 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	if term > s.term.Hi.N && m.announced() {
 		s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
 	} else if term > s.term.Hi.N {
-		m.mayEnter(s)
+		m.allowLaterTerms(s)
 	}
 	if term == s.term.Lo.N && !s.storedTermUnknown { // it has stayed in its term
 		s.term.Hi = s.term.Lo
-		s.ledNowhereElse(term)
+		s.limitAppendsTo(term)
 		return
 	}
 	lo := s.term.Lo
@@ -29,16 +29,16 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	}
 	if s.storedTermUnknown && term >= lo.N {
 		m.decide(RestartKeepsTerm, m.keptUnlessSeen(term < s.disk.crashedIn))
-		m.keepsAskedTerm(s, term)
-		m.losesEntriesWithTerm(s, term)
+		m.checkKeepsAskedTerm(s, term)
+		m.noteEntriesLostWithTerm(s, term)
 	}
 	switch {
-	case term < lo.N && m.restartedUnseen(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
+	case term < lo.N && m.tryUnseenRestart(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
 	case term < lo.N && !s.storedTermUnknown && rule != nil: // the message is wrong, but its sender stays in its term
-		m.wrongTerm(s, term, rule)
+		m.reportWrongTerm(s, term, rule)
 		return
 	case term < lo.N:
-		m.termTooLow(s, term, lo)
+		m.reportLowTerm(s, term, lo)
 	default:
 		if b := m.breaks(TermHasCause, s, s.term.reaches(term)); b != nil {
 			hi := s.term.Hi
@@ -55,13 +55,13 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		}
 	}
 	if s.highestTermReceived.N >= term {
-		m.dependsOnDelivery(s, s.highestTermReceived.By)
+		m.noteAssumedDelivery(s, s.highestTermReceived.By)
 	}
 	m.enter(s, term)
 }
 
-// termTooLow reports a term below the current term of s, or below the term proven to be on its disk.
-func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
+// reportLowTerm reports a term below the current term of s, or below the term proven to be on its disk.
+func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 	switch {
 	case m.quiet: // the line already has a finding
 	case !s.storedTermUnknown: // the invariant Term Monotonicity reports it
@@ -88,8 +88,8 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 	}
 }
 
-// wrongTerm reports a message whose term differs from its sender's.
-func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
+// reportWrongTerm reports a message whose term differs from its sender's.
+func (m *Machine) reportWrongTerm(s *server, term uint64, rule *Rule) {
 	if b := m.breaks(rule, s, Fails); b != nil {
 		msg := &m.action.Message
 		own := s.term.Lo.N
@@ -112,7 +112,7 @@ func (m *Machine) enter(s *server, term uint64) {
 		s.logs = m.logsAfterPending(s) // until now it may have acted on what it had received
 	}
 	if known && !s.storedTermUnknown && !m.quiet {
-		// termTooLow reports a term that falls. min keeps this fact from reporting one.
+		// reportLowTerm reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
 	readsBackShownTerm := s.storedTermUnknown && !s.term.open() // earlier lines have shown all that it did in those terms
@@ -122,21 +122,21 @@ func (m *Machine) enter(s *server, term uint64) {
 	m.MaxTerm = max(m.MaxTerm, term)
 	m.begun = max(m.begun, term)
 	s.term.set(term, m.by)
-	m.rolesIn(s, known || s.storedTermUnknown)
+	m.setRolesIn(s, known || s.storedTermUnknown)
 	s.useAnswersOf(term)
 	s.granted.Add(s.id)
 	s.nextSignatureIndex = 0
 	s.newerEntryIndex = 0
-	m.mayDropUnsigned(s)
+	m.allowDroppingUnsigned(s)
 	enteredUnseen := !known && !s.storedTermUnknown
 	termlessAnswers := s.highestTermReceived.N == Any
 	s.anyAnswer = enteredUnseen || termlessAnswers || !m.seesReceipts()
-	m.votesIn(s, known)
+	m.setVotesIn(s, known)
 }
 
-// rolesIn sets the possible roles of s in a term that it has just entered.
-func (m *Machine) rolesIn(s *server, known bool) {
-	s.becomes(Follower, m.by)
+// setRolesIn sets the possible roles of s in a term that it has just entered.
+func (m *Machine) setRolesIn(s *server, known bool) {
+	s.become(Follower, m.by)
 	if m.by.kind() == Restart {
 		return // it has done nothing since
 	}
@@ -151,9 +151,9 @@ func (m *Machine) rolesIn(s *server, known bool) {
 	}
 }
 
-// votesIn sets the possible votes of s in a term that it has just entered: none, or any candidate that has already
+// setVotesIn sets the possible votes of s in a term that it has just entered: none, or any candidate that has already
 // asked.
-func (m *Machine) votesIn(s *server, known bool) {
+func (m *Machine) setVotesIn(s *server, known bool) {
 	term := s.term.Lo.N
 	s.vote = Votes{Any: !known || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
 	if !m.announced() {

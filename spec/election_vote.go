@@ -5,14 +5,14 @@ import "slices"
 // This file checks the voter's side of an election (raft.tla HandleRequestVoteRequest, Raft §5.2, §5.4.1). A server votes once in
 // a term, for a candidate that has asked and whose log is up to date.
 //
-// A vote shows as a sent answer ([Machine.grants]) or as a value of votedFor ([Machine.claimVote]). A new guard on votes belongs
+// A vote shows as a sent answer ([Machine.checkGrant]) or as a value of votedFor ([Machine.claimVote]). A new guard on votes belongs
 // in those two.
 
 // logPlace marks a message that shows both the index and the term of a log position.
 const logPlace = MsgLogIndex | MsgLogTerm
 
-// receivesElectionMessage widens the state of s by a message of an election.
-func (m *Machine) receivesElectionMessage(s *server, msg *Message) {
+// receiveElectionMessage widens the state of s by a message of an election.
+func (m *Machine) receiveElectionMessage(s *server, msg *Message) {
 	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
 	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown())
 	if msg.moves() || mayBeOwnTerm {
@@ -32,7 +32,7 @@ func (m *Machine) receivesElectionMessage(s *server, msg *Message) {
 		mayBeGranted := earlier != nil && !earlier.outranked
 		r := s.voteRequests.add(msg, m.by)
 		r.outranked = m.Group.Profile.VoteAnswersUnsent && !mayBeGranted && !m.mayGrant(s, r)
-		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
+		// A request for a later term waits in the inbox until s enters that term; see [Machine.setVotesIn].
 		asksNow := msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N
 		if asksNow && s.vote.may(Nil) && m.mayGrant(s, r) {
 			s.vote.Of.Add(msg.From)
@@ -60,10 +60,13 @@ func (m *Machine) claimVote(s *server, c *State) {
 		return
 	}
 	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
-	truth := Is(m.mayHaveVoted(s, candidate) || m.restartedInTerm(s) && m.mayHaveVoted(s, candidate))
+	truth := Is(m.mayHaveVoted(s, candidate))
+	if truth == Fails && m.tryRestartInTerm(s) {
+		truth = Is(m.mayHaveVoted(s, candidate))
+	}
 	switch truth {
 	case Fails:
-		truth = truth.unless(m.laterTerm(s, c))
+		truth = truth.unless(m.tryLaterTerm(s, c))
 	case Holds:
 		if s.vote.Any {
 			truth = Unknown
@@ -73,7 +76,7 @@ func (m *Machine) claimVote(s *server, c *State) {
 		m.decide(UpToDate, m.upToDate(s, r).unless(true)) // no line shows the answer, so the vote is counted here
 	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
-		m.votes(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
+		m.checkVote(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
 		truth = truth.unless(m.isFaulty() && !m.quiet) // a hidden rule has said so, and it has changed no vote
 	}
 	rule := VoteKept
@@ -122,15 +125,18 @@ func (s *server) askedUnseen(term uint64) bool {
 	return s.anyRequest || s.voteRequests.incomplete(term)
 }
 
-// grants checks an answer that grants a vote (HandleRequestVoteRequest).
-func (m *Machine) grants(s *server, msg *Message) {
+// checkGrant checks an answer that grants a vote (HandleRequestVoteRequest).
+func (m *Machine) checkGrant(s *server, msg *Message) {
 	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
 		s.vote = votedFor(s.id, won.By)
 	}
 	votedAt := s.vote.By.Ref
 	// Granting the same candidate again is allowed, because a request can be repeated.
 	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
-	truth := Is(free() || m.restartedInTerm(s) && free())
+	truth := Is(free())
+	if truth == Fails && m.tryRestartInTerm(s) { // a restart without a line may have lost an unstored vote
+		truth = Is(free())
+	}
 	if s.vote.Any {
 		truth = Unknown
 	}
@@ -157,16 +163,16 @@ func (m *Machine) grants(s *server, msg *Message) {
 	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
 		s.inferRole(Follower, m.by)
 	}
-	m.votes(s, msg.To, msg.Term, r)
+	m.checkVote(s, msg.To, msg.Term, r)
 	m.noteOffer(s, msg)
 	if r == nil { // some lines show the candidate's log in the answer
 		asks := Message{Has: msg.Has, From: msg.To, Term: msg.Term, LogIndex: msg.LogIndex, LogTerm: msg.LogTerm}
-		m.votesUpToDate(s, &request{Message: asks}, UpToDate, "its vote")
+		m.checkVotesUpToDate(s, &request{Message: asks}, UpToDate, "its vote")
 	}
 }
 
-// preVotes checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
-func (m *Machine) preVotes(s *server, msg *Message) {
+// checkPreVote checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
+func (m *Machine) checkPreVote(s *server, msg *Message) {
 	if !msg.Success || msg.Has&MsgSuccess == 0 || s.askedUnseen(msg.Term) {
 		return
 	}
@@ -179,15 +185,15 @@ func (m *Machine) preVotes(s *server, msg *Message) {
 			r = o
 		}
 	}
-	m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
+	m.checkVotesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
 }
 
-// votes checks that a vote answers a request, r, and that the candidate's log is good enough.
-func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
+// checkVote checks that a vote answers a request, r, and that the candidate's log is good enough.
+func (m *Machine) checkVote(s *server, candidate ID, term uint64, r *request) {
 	if r != nil {
 		m.decide(GrantAnswersRequest, Holds)
-		m.dependsOnDelivery(s, r.by)
-		m.votesUpToDate(s, r, UpToDate, "its vote")
+		m.noteAssumedDelivery(s, r.by)
+		m.checkVotesUpToDate(s, r, UpToDate, "its vote")
 		return
 	}
 	truth := Fails.unless(s.askedUnseen(term) || !m.seesReceipts())
@@ -197,8 +203,8 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 	}
 }
 
-// votesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
-func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string) {
+// checkVotesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
+func (m *Machine) checkVotesUpToDate(s *server, r *request, rule *Rule, grant string) {
 	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
 		own, ends := m.weakestLogText(&s.logs), "ends at"
 		if own != m.logsText(&s.logs) {
@@ -239,8 +245,8 @@ func (m *Machine) logsUpToDate(s *server, r *request) Truth {
 			own, _ = m.Lineage.At(l.Base, m.lastSignature(s, l))
 			end = own.Index
 			whole = true
-		case l.Least != 0: // compare with the shortest log that it may have
-			end = l.Least - 1
+		case l.mayBeShorter(): // compare with the shortest log that it may have
+			end = l.shortestEnd()
 			whole = false
 		case end == Any:
 			end = own.Index

@@ -45,7 +45,8 @@ func (g *Group) idOf(server *identity, called string) ID {
 	if id := g.interned(server); id != Nil {
 		return id
 	}
-	return g.intern(g.roster.key(server, called))
+	g.roster.ensureKey(server, called)
+	return g.intern(server.keys[0])
 }
 
 // interned returns the id that the group has given to a server, or Nil.

@@ -67,7 +67,7 @@ func (gs *Groups) Follow(a *Action) {
 	}
 	g := gs.List[a.Group].newest()
 	if a.Lifetime == Empties {
-		g.life.startsEmpty(a.Server)
+		g.life.noteEmptyStart(a.Server)
 	}
 	if a.Lifetime == Retires {
 		g.retire(a)
@@ -106,8 +106,8 @@ func (g *Group) newest() *Group {
 	return g
 }
 
-// startsEmpty notes whether a start without data is the first one of a member that the others have waited for.
-func (l *life) startsEmpty(id ID) {
+// noteEmptyStart notes whether a start without data is the first one of a member that the others have waited for.
+func (l *life) noteEmptyStart(id ID) {
 	l.latecomers.Remove(id)
 	if l.awaited.Has(id) && !l.started.Has(id) && !l.renewal.acted.Has(id) {
 		l.latecomers.Add(id)

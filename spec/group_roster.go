@@ -95,7 +95,7 @@ func (gs *Groups) Tie(n Names) {
 		server.file = n.File
 	}
 	if n.File != "" && n.Log != "" {
-		r.key(server, n.Log)
+		r.ensureKey(server, n.Log) // before a line calls it otherwise; see [Names.File]
 	}
 	if n.Given != "" {
 		server.given = n.Given
@@ -196,14 +196,15 @@ func (r *roster) dropLogName(server *identity) {
 }
 
 // give gives one of the names of a line to a server. If its holder is the same server, the two become one, which is
-// returned.
+// returned. Otherwise the name passes to the server, as a reused address does. What a server's own log says always counts, but what
+// other logs say of it yields to better evidence.
 func (r *roster) give(server *identity, n name, line []name) *identity {
 	holder := r.holders[n.text]
 	switch {
-	case holder == nil || holder == server:
-	case holder.fits(line, n) && holder.mayBe(server, n):
+	case holder == nil || holder == server: // nobody contests the name
+	case holder.fits(line, n) && holder.mayBe(server, n): // nothing tells the two apart
 		server = r.merge(server, holder)
-	case !n.own && holder.insistsOn(n.text):
+	case !n.own && holder.insistsOn(n.text): // the holder's own log claims the name
 		return server
 	case !n.own && (holder.address == n.text || server.hasLeft(n.text)): // a stored list of members may have old addresses
 		return server
@@ -239,11 +240,11 @@ func (r *roster) merge(kept, gone *identity) *identity {
 	return kept
 }
 
-// key returns the name under which groups intern a server. That is the first name by which it was called, unless this
-// is the key of another server.
-func (r *roster) key(server *identity, called string) string {
+// ensureKey chooses the name under which groups intern a server, if it has none yet. That is the first name by which it was called.
+// If another server has that key, it is one of its other names, or else a numbered one such as "n1#2".
+func (r *roster) ensureKey(server *identity, called string) {
 	if len(server.keys) > 0 {
-		return server.keys[0]
+		return
 	}
 	key := called
 	for i := 0; r.keys[key] != nil; i++ {
@@ -254,5 +255,4 @@ func (r *roster) key(server *identity, called string) string {
 		}
 	}
 	server.keys, r.keys[key] = []string{key}, server
-	return key
 }

@@ -31,18 +31,18 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 		s.anyRequest = true
 		s.anyAnswer = true
 	}
-	stillLeads := m.logs(conventions.Restarts) && m.action.After.Role == Leader && m.inOwnTerm(s)
+	stillLeads := m.hasConvention(conventions.Restarts) && m.action.After.Role == Leader && m.inOwnTerm(s)
 	if !m.believes(ShowsRestart) && !stillLeads {
 		s.commit.Lo.N = 0 // a restart forgets it
 	}
 	if m.deliversOnSend() {
-		m.mayHaveActed(s)
+		m.allowOwnSteps(s)
 		return
 	}
 	// Whole elections may be hidden: s may have won one and appended entries.
 	if !m.believes(ShowsRole | ShowsTerm) {
 		if s.roles != only(Leader) || !m.believes(ShowsTerm) {
-			s.mayAppend(Any)
+			s.allowAppendsIn(Any)
 		}
 		s.roles = everyRole
 		s.anyAnswer = true
@@ -54,22 +54,22 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 	if !m.believes(ShowsConfig) {
 		s.configs = [2]ConfigID{}
 	}
-	m.mayHaveTaken(s)
+	m.allowUnseenRequests(s)
 }
 
-// mayDropUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
+// allowDroppingUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
 // keeps them.
-func (m *Machine) mayDropUnsigned(s *server) {
+func (m *Machine) allowDroppingUnsigned(s *server) {
 	if m.Group.Profile.SignedCommits && s.roles != only(Leader) {
 		for i := range s.logs.all() {
-			s.logs.of[i].Least = s.committableIndex + 1
+			s.logs.of[i].setShortestEnd(s.committableIndex)
 		}
 	}
 }
 
-// mayHaveActed widens the state of s by its own steps, whose lines may be missing. Every message still has its send
+// allowOwnSteps widens the state of s by its own steps, whose lines may be missing. Every message still has its send
 // or its receipt.
-func (m *Machine) mayHaveActed(s *server) {
+func (m *Machine) allowOwnSteps(s *server) {
 	s.term.upTo(Any, m.by)
 	if m.Group.Shows&ShowsConfig == 0 {
 		s.configs = [2]ConfigID{}
@@ -81,13 +81,16 @@ func (m *Machine) mayHaveActed(s *server) {
 	if mayLead {
 		s.roles = everyRole
 		s.matchOf(s.id).upTo(Any, m.by)
-		s.mayAppend(Any)
+		s.allowAppendsIn(Any)
 	}
-	m.mayHaveTaken(s)
+	m.allowUnseenRequests(s)
 }
 
-// mayAppend says that s may have appended entries as leader of a term, unseen.
-func (s *server) mayAppend(term uint64) {
+// stopAppending notes that the log of s no longer grows by entries of its own.
+func (s *server) stopAppending() { s.allowAppendsIn(0) }
+
+// allowAppendsIn lets the log of s grow without a line, by entries that it appends as leader of a term. That term may be [Any].
+func (s *server) allowAppendsIn(term uint64) {
 	if l, one := s.logs.one(); one {
 		l.Led = term
 		return
@@ -100,19 +103,19 @@ func (s *server) mayAppend(term uint64) {
 	}
 }
 
-// mayHaveAppended makes the end of the log unknown if s may have appended entries as leader of any term but one.
+// forgetEndIfLed makes the end of the log unknown if s may have appended entries as leader of any term but one.
 // [Log.Led] holds only one term, so call this before it is overwritten.
-func (s *server) mayHaveAppended(except uint64) {
+func (s *server) forgetEndIfLed(except uint64) {
 	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.Led != 0 && l.Led != except {
+		if l := &s.logs.of[i]; l.mayBeLonger() && l.Led != except {
 			l.End = Any
 		}
 	}
 }
 
-// ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term,
+// limitAppendsTo records that s is still in the same term. So any entries it appended as leader have that term,
 // unless its log was last shown in an earlier one.
-func (s *server) ledNowhereElse(term uint64) {
+func (s *server) limitAppendsTo(term uint64) {
 	for i := range s.logs.all() {
 		if l := &s.logs.of[i]; l.Led == Any && s.logEndTerm == term {
 			l.Led = term
@@ -120,8 +123,8 @@ func (s *server) ledNowhereElse(term uint64) {
 	}
 }
 
-// mayEnter widens the term of s to those that it may have entered by now.
-func (m *Machine) mayEnter(s *server) {
+// allowLaterTerms widens the term of s to those that it may have entered by now.
+func (m *Machine) allowLaterTerms(s *server) {
 	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
 	s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
 	s.term.upTo(s.chunksReceivedTerm.N, s.chunksReceivedTerm.By)
@@ -153,15 +156,15 @@ func (m *Machine) allShown() bool {
 	return allNamed && len(m.servers) > g.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
-// laterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
+// tryLaterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
 // if c shows the term, or if s is still in its old term after the step.
-func (m *Machine) laterTerm(s *server, c *State) bool {
+func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	after := &m.action.After
 	staysInTerm := after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N
 	if m.announced() || c.Has&HasTerm != 0 || staysInTerm {
 		return false
 	}
-	m.mayEnter(s)
+	m.allowLaterTerms(s)
 	if s.term.exact() {
 		return false
 	}
@@ -175,11 +178,11 @@ func (m *Machine) laterTerm(s *server, c *State) bool {
 	return true
 }
 
-// restartedUnseen tries to explain a claim by a restart without a line, and reports whether that is possible. The
+// tryUnseenRestart tries to explain a claim by a restart without a line, and reports whether that is possible. The
 // server keeps its disk. It assumes at most one restart per line.
-func (m *Machine) restartedUnseen(s *server) bool {
+func (m *Machine) tryUnseenRestart(s *server) bool {
 	// Once the line has shown the state before its step, there is no room left for a restart.
-	restartsHaveLines := m.believes(ShowsRestart) || m.logs(conventions.Restarts)
+	restartsHaveLines := m.believes(ShowsRestart) || m.hasConvention(conventions.Restarts)
 	if restartsHaveLines || s.restartedAt == m.ref || m.between {
 		return false
 	}
@@ -187,17 +190,17 @@ func (m *Machine) restartedUnseen(s *server) bool {
 	m.crash(s, &State{}, false)
 	s.storedTermUnknown = false
 	if m.mayBeRemoved(s, s.lastLine) { // it may have come back under its old name, with an empty disk
-		m.startsFresh(s)
+		m.startFresh(s)
 		s.unbound()
 	}
 	return true
 }
 
-// restartedInTerm is [Machine.restartedUnseen] for a claim that is judged after the term,
+// tryRestartInTerm is [Machine.tryUnseenRestart] for a claim that is judged after the term,
 // the role and the configuration of its line.
-func (m *Machine) restartedInTerm(s *server) bool {
+func (m *Machine) tryRestartInTerm(s *server) bool {
 	was := *s
-	if !m.restartedUnseen(s) {
+	if !m.tryUnseenRestart(s) {
 		return false
 	}
 	// This line has already settled these three. The restart must not undo that.

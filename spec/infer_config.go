@@ -13,7 +13,7 @@ import (
 // which s started has no entry, and so the index 0.
 func (m *Machine) configHistory(s *server, l *Log) []configEntry {
 	lastEntryDecides := !m.Group.Profile.ConfigOnApply && !m.Group.Profile.UncheckedConfigs
-	logIsExact := l.whole() && l.Least == 0
+	logIsExact := l.whole() && !l.mayBeShorter()
 	if !lastEntryDecides || !logIsExact {
 		return nil
 	}
@@ -85,8 +85,8 @@ func (m *Machine) firstConfigOf(s *server) *founding {
 // recallConfig takes the configuration of s from its log, if no line shows it.
 func (m *Machine) recallConfig(s *server) {
 	l, one := s.logs.one()
-	logIsKnown := one && l.Led == 0 // a leader may have appended a configuration since
-	if s.configs[0] != 0 || !logIsKnown || !m.believes(ShowsConfigLog) {
+	logIsKnown := one && !l.mayBeLonger() // a leader may have appended a configuration since
+	if s.configs[beforeLine] != 0 || !logIsKnown || !m.believes(ShowsConfigLog) {
 		return
 	}
 	history := m.configHistory(s, l)
@@ -94,11 +94,11 @@ func (m *Machine) recallConfig(s *server) {
 		return
 	}
 	last := &history[0]
-	if s.configs[1] == 0 {
-		s.configs[1], s.configIndex, s.configRun = last.config, last.tip.Index, last.tip.Run
+	if s.config() == 0 {
+		s.configs[onLine], s.configIndex, s.configRun = last.config, last.tip.Index, last.tip.Run
 		s.configSince = Mark{last.ref, deedOf(&Action{Server: last.by})}
 	}
-	s.configs[0] = last.config
+	s.configs[beforeLine] = last.config
 }
 
 // lastChange returns the entry that brought the present voters into a log of s, and the configuration before it. Both are
@@ -143,7 +143,7 @@ func (m *Machine) isOnlyOfNewcomers(c ConfigID) bool {
 		case s == nil:
 		case s.founding.config == c && m.isBeforeLeaders(s.founding.tip):
 			hasNewcomer = true
-		case s.configs[1] == c: // it may have that from an entry which no line shows
+		case s.config() == c: // it may have that from an entry which no line shows
 			return false
 		}
 	}

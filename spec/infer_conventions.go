@@ -51,8 +51,8 @@ func (g *Group) Adopt(v conventions.Value) {
 	g.Profile.CommitMayFall = !v.Holds(conventions.EveryMessage)
 }
 
-// logs reports whether the program is known to follow a convention.
-func (m *Machine) logs(c conventions.Convention) bool { return m.Group.Conventions.Holds(c) }
+// hasConvention reports whether the program is known to follow a convention.
+func (m *Machine) hasConvention(c conventions.Convention) bool { return m.Group.Conventions.Holds(c) }
 
 // learn records what a step has proved about a convention.
 func (m *Machine) learn(c conventions.Convention, holds bool) {

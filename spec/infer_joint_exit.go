@@ -1,7 +1,17 @@
 package spec
 
 // This file infers the index of the entry that ends a joint configuration in etcd's raft. That library traces every proposal
-// except this one. So if a leader has proposed two entries and its log grows by three, the third may be it.
+// except this one. So if a leader has proposed two entries and its log grows by three, one of them may be it.
+//
+// For example:
+//
+//	the log ends at 10                   logEnd 10
+//	the leader proposes a joint change   pending 1, change 11
+//	the log ends at 11                   logEnd 11, pending 0
+//	it proposes two commands             pending 2
+//	the log ends at 14                   silent 1, next 12, change 14
+//
+// One of the entries 12 to 14 had no proposal. So when the leader leaves the joint configuration, it must have committed at least 12.
 
 // proposals compares what a leader proposes with how its log grows.
 type proposals struct {
@@ -20,34 +30,35 @@ func (m *Machine) tracksProposals() bool {
 	return m.Group.Profile.ConfigOnApply && m.Group.Profile.RolesAnnounced
 }
 
-// proposes notes a proposal of leader s.
-func (m *Machine) proposes(s *server, a *Action) {
+// countProposal notes a proposal of leader s.
+func (m *Machine) countProposal(s *server, a *Action) {
 	p := &s.proposals
 	p.pending += uint64(max(len(a.Entries), 1))
 	if a.Kind != ChangeConfiguration {
 		return
 	}
-	if len(a.Entries) == 0 || a.Entries[0].Config == 0 {
-		defer m.noteProposal(s, p.logEnd+1)
-	}
 	// With DisableConfChangeValidation a leader takes changes while earlier ones wait. Which of them ends which is unknown.
 	earlierOnesDone := p.term != s.term.Lo.N || p.silent == 0 && s.commit.Lo.N >= p.change
-	if earlierOnesDone && m.isSimpleConfig(s.configs[1]) {
-		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: s.term.Lo.N, change: p.logEnd + p.pending}
-		return
+	if earlierOnesDone && m.isSimpleConfig(s.config()) {
+		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: s.term.Lo.N} // a new change begins
+	} else {
+		p.allowNextChange(m.by)
 	}
 	p.change = p.logEnd + p.pending
-	p.mayChangeNext(m.by)
+	if hidesVoters := len(a.Entries) == 0 || a.Entries[0].Config == 0; hidesVoters { // they will show when the change is applied
+		m.noteProposal(s, p.logEnd+1)
+	}
 }
 
-// logEndsAt notes a line that shows the end of the log of leader s.
-func (m *Machine) logEndsAt(s *server, index uint64) {
+// compareGrowth notes a line that shows the end of the log of leader s.
+func (m *Machine) compareGrowth(s *server, index uint64) {
 	p := &s.proposals
-	if p.term != 0 && index > p.logEnd+p.pending {
-		p.mayChangeNext(m.by)
+	isChanging, proposedEnd := p.term != 0, p.logEnd+p.pending
+	if isChanging && index > proposedEnd {
+		p.allowNextChange(m.by)
 		p.change = index
-		p.silent += index - p.logEnd - p.pending
-		if m.isJoint(s.configs[1]) && s.term.is(p.term) {
+		p.silent += index - proposedEnd
+		if m.isJoint(s.config()) && s.term.is(p.term) {
 			m.noteProposal(s, p.logEnd+1)
 		}
 	}
@@ -55,8 +66,8 @@ func (m *Machine) logEndsAt(s *server, index uint64) {
 	p.pending = 0
 }
 
-// mayChangeNext notes that one of the entries since the log was last shown may be a change of the configuration.
-func (p *proposals) mayChangeNext(by Mark) {
+// allowNextChange notes that one of the entries since the log was last shown may be a change of the configuration.
+func (p *proposals) allowNextChange(by Mark) {
 	if p.next.N == 0 {
 		p.next = Bound{p.logEnd + 1, by}
 	}

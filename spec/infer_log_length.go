@@ -7,6 +7,14 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 //
 // It gives Leader Completeness each commit index and the length of each leader's log. It also keeps the machine from explaining a
 // lost commit by a restart that cannot have happened.
+//
+// s.commit is not enough for that, since its lower bound falls to 0 wherever a restart may lack its line. So a server also has:
+//
+//   - highestCommit, which rises with each commit index that a line shows. A restart with a line moves it to formerCommit.
+//   - formerCommit, which stays until a shorter log has been reported. Lost lines clear both.
+//   - commitLacksTerm, which is set while highestCommit waits for a line with a term. A commit binds only the leaders of later terms.
+//   - shownCommit, the last commit that [Machine.noteCommitted] has recorded. This file does not record it again.
+//   - commitFromVotes, the highest commit index that came with a vote. Up to there, a commit may be from a later term than the server's.
 
 // recallCommit restores the commit index that a restart without a line may have reset, if no such restart explains the line.
 func (m *Machine) recallCommit(s *server, a *Action) {
@@ -21,7 +29,7 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	highest := s.highestCommit
 	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
-	hasRunOn := m.reading == NothingMissing || m.logs(conventions.Restarts)
+	hasRunOn := m.reading == NothingMissing || m.hasConvention(conventions.Restarts)
 	// A restart ends a leadership.
 	actsAsLeader := a.After.Role == Leader && m.inOwnTerm(s) || m.commitsAsLeader(s)
 	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref
@@ -30,8 +38,10 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	losesWithoutCrash := hasRunOn && losesEntries
 	leaderGoesBack := stillLeads && goesBack
 	if losesWithoutCrash || leaderGoesBack {
-		s.commit.Lo, s.highestCommit = highest, Bound{}
+		// With the lower bound back in place, the usual guards on the commit index and the log report this line.
+		s.commit.Lo = highest
 		s.commit.upTo(highest.N, highest.By)
+		s.highestCommit = Bound{} // or they would report each later line too
 	}
 }
 
@@ -40,13 +50,13 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 func (m *Machine) commitsAsLeader(s *server) bool {
 	a := m.action
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.Index == 0 && a.After.Role == UnknownRole
-	restartsAreShown := m.reading == NothingMissing && m.logs(conventions.Restarts)
+	restartsAreShown := m.reading == NothingMissing && m.hasConvention(conventions.Restarts)
 	return showsCommitIndex && restartsAreShown && m.inOwnTerm(s)
 }
 
-// keepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
+// checkKeepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
 // stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] knows the answer.
-func (m *Machine) keepsFormerCommit(s *server, a *Action) {
+func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 	former, end := s.formerCommit, a.After.LastIndex
 	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
 	showsStoredLog := a.Stored != nil && a.Stored.Has&HasLastIndex != 0
@@ -54,7 +64,7 @@ func (m *Machine) keepsFormerCommit(s *server, a *Action) {
 	if !lacksCommitted || diskIsKnown {
 		return
 	}
-	s.formerCommit = Bound{}
+	s.formerCommit = Bound{} // one report is enough
 	b := m.broken(RestartKeepsLog, s)
 	if b == nil {
 		return
@@ -74,26 +84,39 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 	if m.quiet {
 		return
 	}
-	term, isKnown := s.term.Lo.N, m.showsTermOfStep(s, a)
+	termIsKnown := m.showsTermOfStep(s, a)
+	m.noteHighestCommit(s, a, termIsKnown)
+	if termIsKnown {
+		m.noteLeaderLength(s, a)
+	}
+}
+
+// noteHighestCommit records the highest commit index of s, as soon as a term is known by which it was committed.
+func (m *Machine) noteHighestCommit(s *server, a *Action, termIsKnown bool) {
 	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
-	if showsHighest && (isKnown || m.followsLastLeader(s)) {
+	if showsHighest && (termIsKnown || m.followsLastLeader(s)) {
 		m.noteCommitIndex(s, a)
-	} else if isKnown {
+	} else if termIsKnown {
 		m.noteEarlierCommitTerm(s)
 	}
 	if showsHighest {
-		s.commitLacksTerm = !isKnown
+		s.commitLacksTerm = !termIsKnown
 	}
 	s.highestCommit.raise(s.commit.Lo.N, s.commit.Lo.By)
+}
+
+// noteLeaderLength records where the log of s ends, if s leads. A new entry shows that too: the log ended just before it.
+func (m *Machine) noteLeaderLength(s *server, a *Action) {
+	term := s.term.Lo.N
 	end, isShown := a.After.LastIndex, a.After.Has&HasLastIndex != 0
 	if e := a.newEntry(); e != nil && (e.Term == 0 || e.Term == term) {
 		end, isShown = e.Index-1, true
 	}
 	actsAsLeader := s.leads() || a.Kind == ClientRequest
 	mayMatter := end < m.MaxCommit || a.Kind == BecomeLeader // the line of an earlier commit may still follow
-	showsLeadersLog := isShown && isKnown && actsAsLeader
+	showsLeadersLog := isShown && actsAsLeader
 	if showsLeadersLog && mayMatter {
-		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Index: end + 1})
+		m.AddFact(leaderWithLength(s.id, term, end))
 	}
 }
 

@@ -8,11 +8,12 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // This file rebuilds the logs from those writes. The hard part is the no-op, which a new leader may append without a line. The index
 // of its first logged entry reveals it: a leader that won with 4 entries and first logs entry 6 has appended one.
 //
-// A whole run is a trace that starts empty and has a line for every step. A [Run], in contrast, is the entries of one term.
+// A whole run is a trace that starts empty and has a line for every step. 5@2 is entry 5, written in term 2.
 
-// logsWrites reports whether the logs change only on lines that say so.
-func (m *Machine) logsWrites() bool {
-	nothingIsReplicated := !m.logs(conventions.FollowerLogs) && m.MaxCommit == 0 && m.Group.Implied&ImpliedCopies == 0
+// showsEveryWrite reports whether the logs change only on lines that say so.
+func (m *Machine) showsEveryWrite() bool {
+	// Even if the writes of followers have no lines, none is missing before anything has been replicated.
+	nothingIsReplicated := !m.hasConvention(conventions.FollowerLogs) && m.MaxCommit == 0 && m.Group.Implied&ImpliedCopies == 0
 	onlyLeadersWrote := nothingIsReplicated && m.knowsNoOps()
 	return (m.Group.Implied&ImpliedWrites == 0 || onlyLeadersWrote) && m.isOrderedRun()
 }
@@ -27,54 +28,58 @@ func (m *Machine) isOrderedRun() bool {
 func (m *Machine) followWrites(s *server, a *Action) {
 	appendsAsLeader := a.Kind == ClientRequest && len(a.Entries) > 0 && s.leads()
 	if appendsAsLeader && s.term.exact() && m.isOrderedRun() {
-		m.beginsRun(s, a.Entries[0].Index)
+		m.inferFromFirstAppend(s, a.Entries[0].Index)
 	}
-	if !m.logsWrites() || a.shows(HasLastIndex) {
+	if !m.showsEveryWrite() || a.shows(HasLastIndex) {
 		return
 	}
 	stepsDown := a.Kind == Restart || a.After.Role == Follower || a.After.CurrentTerm > s.term.Lo.N
 	if stepsDown || !s.leads() {
 		for i := range s.logs.all() {
-			m.endsRun(&s.logs.of[i])
+			m.closeLeaderLog(&s.logs.of[i])
 		}
 	}
 	if a.Kind == Restart {
-		s.disk.logs = s.logs
+		s.disk.logs = s.logs // its disk has no more than its lines have written
 	}
 }
 
-// beginsRun takes the index of a leader's new entry. The first of a term shows how many entries the election has
+// inferFromFirstAppend takes the index of a leader's new entry. The first of a term shows how many entries the election has
 // appended. Once that is known, it shows with which log the leader has won.
-func (m *Machine) beginsRun(s *server, index uint64) {
+func (m *Machine) inferFromFirstAppend(s *server, index uint64) {
 	term := s.term.Lo.N
 	if s.appendedTerm == term || index == 0 {
 		return
 	}
 	s.appendedTerm = term
-	run := m.Lineage.Run(m.Lineage.Find(term))
-	if rooted := run.Rooted && index >= run.Low; rooted || index == 1 {
-		if index == 1 && !m.Group.Conventions.Knows(conventions.HiddenNoOp) {
-			m.electionsAppendedNothing()
-		}
-		m.learnNoOps(index - max(run.Low, 1))
+	ofTerm := m.Lineage.Run(m.Lineage.Find(term))
+	followsKnownLog := ofTerm.Rooted && index >= ofTerm.Low
+	if index == 1 && !m.Group.Conventions.Knows(conventions.HiddenNoOp) { // there is no room for a no-op before entry 1
+		m.emptyFormerLeadersLogs()
 	}
-	canSubtractNoOps := m.logsWrites() && m.knowsNoOps() && index > m.hiddenNoOps()
+	if followsKnownLog || index == 1 {
+		firstOfTerm := max(ofTerm.Low, 1)
+		m.learnNoOps(index - firstOfTerm)
+	}
+	canSubtractNoOps := m.showsEveryWrite() && m.knowsNoOps() && index > m.hiddenNoOps()
 	showsLog := index == 1 || canSubtractNoOps
-	if run.Rooted || !showsLog {
+	if ofTerm.Rooted || !showsLog { // the log with which it has won is known already, or stays unknown
 		return
 	}
-	s.mayAppend(0)
-	if m.keepLogs(s, index-1-m.hiddenNoOps(), 0) {
-		m.leadsWithLog(s)
+	// Go back to the election, when the log had no entry of this term. With one no-op, a first entry 6 means that it ended at 4.
+	s.stopAppending()
+	endAtElection := index - 1 - m.hiddenNoOps()
+	if m.tryLogEnd(s, endAtElection, 0) {
+		m.noteLeaderWithLog(s)
 	}
-	s.mayAppend(term)
+	s.allowAppendsIn(term)
 }
 
-// electionsAppendedNothing empties the logs that are unknown only because their servers have led, and then restarted or
+// emptyFormerLeadersLogs empties the logs that are unknown only because their servers have led, and then restarted or
 // won again.
-func (m *Machine) electionsAppendedNothing() {
+func (m *Machine) emptyFormerLeadersLogs() {
 	for _, s := range m.servers {
-		if s == nil || m.logs(conventions.FollowerLogs) || m.hidesAppends() {
+		if s == nil || m.hasConvention(conventions.FollowerLogs) || m.hidesAppends() {
 			continue
 		}
 		if l, one := s.logs.one(); one && l.Base.Index == 0 && l.End == Any {
@@ -99,28 +104,35 @@ func (m *Machine) knowsNoOps() bool {
 
 // hiddenNoOps returns how many entries an election appends without a line.
 func (m *Machine) hiddenNoOps() uint64 {
-	if m.logs(conventions.HiddenNoOp) {
+	if m.hasConvention(conventions.HiddenNoOp) {
 		return 1
 	}
 	return 0
 }
 
-// endsRun stops the growth of a former leader's log.
-func (m *Machine) endsRun(l *Log) {
-	ledKnownTerm := l.Led != 0 && l.Led != Any
-	if !ledKnownTerm || !l.whole() || m.hidesAppends() {
+// closeLeaderLog fixes the end of a former leader's log, unless it may have entries that no line of its own has shown. In the examples,
+// the server has won term 2 with a log that ended at 4@1.
+func (m *Machine) closeLeaderLog(l *Log) {
+	if !l.ledKnownTerm() || !l.whole() || m.hidesAppends() {
 		return
 	}
-	id := m.Lineage.Find(l.Led)
-	run, count := m.Lineage.Run(id), m.hiddenNoOps()
-	wonWithThisLog := run.Rooted && run.Parent == l.Base
+	ledTerm, lastTerm, noOps := l.Led, m.lastTerm(l), m.hiddenNoOps()
+	id := m.Lineage.Find(ledTerm)
+	ofTerm := m.Lineage.Run(id) // the entries of that term which any server has shown
+	wonWithThisLog := ofTerm.Rooted && ofTerm.Parent == l.Base
 	switch {
-	case m.lastTerm(l) >= l.Led || m.knowsNoOps() && count == 0:
-		if sentMore := run.End > l.End && m.lastTerm(l) <= l.Led; !sentMore {
-			l.Led = 0
+	case lastTerm > ledTerm:
+		// The log ends at 7@3, and no entry of term 2 can follow that.
+		l.stopGrowing()
+	case lastTerm == ledTerm, m.knowsNoOps() && noOps == 0:
+		// The log ends at 6@2, after any no-op; or at 4@1, and elections append nothing. That is its end, unless another line
+		// has shown 7@2, which only this server can have created.
+		if ofTerm.End <= l.End {
+			l.stopGrowing()
 		}
-	case m.knowsNoOps() && wonWithThisLog && run.End <= l.End+count: // it has appended only its no-op
-		*l = wholeLog(Tip{l.End + count, id})
+	case m.knowsNoOps() && wonWithThisLog && ofTerm.End <= l.End+noOps:
+		// The log still ends at 4@1, elections append a no-op, and nobody has shown 6@2. So it ends with the no-op, 5@2.
+		*l = wholeLog(Tip{l.End + noOps, id})
 	}
 }
 
@@ -135,20 +147,20 @@ func (a *Action) truncates() bool {
 	return a.Flags&Tentative != 0 && namesIndex && !a.shows(HasLastIndex)
 }
 
-// mayTruncate lets s remove the entries that the leader of a term does not have.
-func (m *Machine) mayTruncate(s *server, term uint64) {
+// allowTruncation lets s remove the entries that the leader of a term does not have.
+func (m *Machine) allowTruncation(s *server, term uint64) {
 	for i := range s.logs.all() {
 		l := &s.logs.of[i]
 		common, _ := m.Lineage.Common(l.Base, m.leaderLog(term, l.Base.Index))
-		if common.Index < l.End && (l.Least == 0 || l.Least > common.Index) {
-			l.Least = common.Index + 1
+		if common.Index < l.End && !l.mayEndBefore(common.Index) {
+			l.setShortestEnd(common.Index)
 		}
 	}
 }
 
-// appendsAfterPrev is the consistency check for a follower that logs each entry: it must have the one that its leader
+// checkAppendsAfterPrev is the consistency check for a follower that logs each entry: it must have the one that its leader
 // has before e.
-func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
+func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 	if m.Group.Implied&ImpliedBatches != 0 || e.Index == 0 {
 		return
 	}
@@ -159,9 +171,10 @@ func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
 	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.holds(l, prev) })); b != nil {
 		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
 			m.Name(s.id), m.written(e.Index), m.TipText(prev), term, m.hasAt(s, prev.Index))
-		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Rooted && run.Leader != Nil {
-			m.Because(b, run.Ref, run.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(run.Parent)))
+		if ofTerm := m.Lineage.Run(m.Lineage.Find(term)); ofTerm.Rooted && ofTerm.Leader != Nil {
+			m.Because(b, ofTerm.Ref, ofTerm.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(ofTerm.Parent)))
 		}
+		// The line may stand for a batch that brings prev too. But a batch that replaced prev would have truncated the log before it.
 		hasJustKeptPrev := s.truncation.By.Ref == s.lastLine && prev.Index+1 < s.truncation.N
 		showsWholeWrite := len(m.action.Entries) > 1 || m.Group.Conventions.States(conventions.EachEntry)
 		if !showsWholeWrite && !hasJustKeptPrev {

@@ -52,8 +52,8 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 		m.learn(conventions.Receipts, true)
 	}
 	if leads {
-		s.anyAnswer = m.gaps > 0 || m.Group.Implied&ImpliedCopies != 0 && !m.logs(conventions.Receipts)
-		s.anyAnswer = s.anyAnswer || m.logs(conventions.CommitQuorum)
+		s.anyAnswer = m.gaps > 0 || m.Group.Implied&ImpliedCopies != 0 && !m.hasConvention(conventions.Receipts)
+		s.anyAnswer = s.anyAnswer || m.hasConvention(conventions.CommitQuorum)
 		return
 	}
 	if a.answersLeader() && s.owesAnswer || m.leader == Nil { // the request has a line, or nobody can have sent one
@@ -106,7 +106,7 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 	}
 	switch r := s.voteRequests.last(RequestVoteRequest, candidate, term); {
 	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil):
-		m.receivesElectionMessage(s, &asks)
+		m.receiveElectionMessage(s, &asks)
 	case r != nil && r.Has&logPlace != logPlace:
 		r.Message = asks
 	}
@@ -118,19 +118,19 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		term = max(term, m.begun)
 	}
 	needed := a.neededIndex()
-	omitsCopies := !m.logs(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.Group.Implied&ImpliedCopies != 0)
+	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.Group.Implied&ImpliedCopies != 0)
 	from := s.term.Lo.N
-	if m.logsWrites() {
+	if m.showsEveryWrite() {
 		switch {
 		case !a.mayTakeEntries():
 			return
 		case a.truncates() && a.shows(HasTerm):
-			m.mayTruncate(s, term)
+			m.allowTruncation(s, term)
 			s.truncation = Bound{a.Entries[0].Index, m.by}
 			return
 		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
 			from = term
-			m.appendsAfterPrev(s, &a.Entries[0], term)
+			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
 		}
 	}
 	if omitsCopies || term-from > maxImpliedTerms {
@@ -155,7 +155,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			r.Entries = max(run.End, run.Low)
 		}
 		r.log = m.leaderLog(t, r.Entries)
-		m.mayHandle(&s.logs, &r)
+		m.allowHandling(&s.logs, &r)
 	}
 }
 
@@ -232,9 +232,9 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	}
 }
 
-// followsLaterLeaders checks the entry that s commits at n, where the request that told it has no line. That request came from
+// checkFollowsLaterLeaders checks the entry that s commits at n, where the request that told it has no line. That request came from
 // a leader of at most the term of s. So every leader since has the entry, and the latest one in any case.
-func (m *Machine) followsLaterLeaders(s *server, n uint64, at Tip) {
+func (m *Machine) checkFollowsLaterLeaders(s *server, n uint64, at Tip) {
 	for term := m.begun; term > 0 && m.begun-term <= maxImpliedTerms; term-- {
 		if m.leaderOf(term) == Nil {
 			continue
@@ -271,9 +271,9 @@ func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
 	return Holds
 }
 
-// keepsWonTerm puts the last term that s has led on its disk. Its voters have acted on that term, although no line shows
+// persistWonTerm puts the last term that s has led on its disk. Its voters have acted on that term, although no line shows
 // its requests arriving.
-func (m *Machine) keepsWonTerm(s *server) {
+func (m *Machine) persistWonTerm(s *server) {
 	newest := s.term.Lo.N
 	for term := newest; term > s.disk.term.N && newest-term < maxImpliedTerms; term-- {
 		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Leader == s.id {
@@ -295,8 +295,8 @@ func (m *Machine) exactLog(s *server) (*Log, bool) {
 	if !one || !l.whole() {
 		return nil, false
 	}
-	mayHaveGrown := l.Led != 0                      // a leader appends without a line
-	mayBeShorter := l.Least != 0 && !m.logsWrites() // it may have stored only a part of a request
+	mayHaveGrown := l.mayBeLonger()                          // a leader appends without a line
+	mayBeShorter := l.mayBeShorter() && !m.showsEveryWrite() // it may have stored only a part of a request
 	return l, !mayHaveGrown && !mayBeShorter
 }
 

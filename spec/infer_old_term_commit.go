@@ -26,7 +26,7 @@ func (m *Machine) followLeaderCommits(s *server, a *Action) {
 	case a.Kind == AdvanceCommitIndex:
 		s.leaderCommit.isRise = false
 	case a.Kind == ClientRequest && m.inOwnTerm(s):
-		m.hasCommittedOwnEntry(s)
+		m.checkHasCommittedOwnEntry(s)
 	}
 }
 
@@ -40,8 +40,8 @@ func (m *Machine) noteLeaderCommit(s *server, n uint64) {
 	}
 }
 
-// hasCommittedOwnEntry checks the last commit of a leader that takes a request.
-func (m *Machine) hasCommittedOwnEntry(s *server) {
+// checkHasCommittedOwnEntry checks the last commit of a leader that takes a request.
+func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	last := s.leaderCommit
 	s.leaderCommit.isRise = false
 	if !last.isRise || last.term != s.term.Lo.N {

@@ -5,7 +5,7 @@ import "slices"
 // A server must keep across a restart each vote that an election has needed, and each copy of an entry that a commit has needed. The
 // machine records such a promise as proven to be on the server's [disk], and checks each restart against that.
 //
-// [Machine.provesPersisted] does so when a line shows a vote or an acknowledgement arriving. This file handles those without such a line: a
+// [Machine.notePersisted] does so when a line shows a vote or an acknowledgement arriving. This file handles those without such a line: a
 // winner's own vote, and the answers that are only implied (see infer_messages.go). If a has won among {a b c} and c cannot have voted for
 // it, then the votes of a and b must both be on disk.
 
@@ -27,7 +27,7 @@ const maxQuorums = 8
 func (m *Machine) needs(q *quorum, id ID) bool {
 	others := q.members
 	others.Remove(id)
-	return !m.Group.ConfigOf(q.configs[0]).Quorum(others) && !m.Group.ConfigOf(q.configs[1]).Quorum(others)
+	return !m.Group.ConfigOf(q.configs[beforeLine]).Quorum(others) && !m.Group.ConfigOf(q.configs[onLine]).Quorum(others)
 }
 
 // promiseVotes puts the votes without which s would not have won its term on the disks of their voters.
@@ -56,7 +56,7 @@ func (m *Machine) promiseVotes(s *server) {
 
 // rememberQuorum holds the members of q to their promises from now on. It is for answers that arrive without a line.
 func (m *Machine) rememberQuorum(q quorum) {
-	if q.configs[0] == 0 || q.configs[1] == 0 {
+	if q.configs[beforeLine] == 0 || q.configs[onLine] == 0 {
 		return
 	}
 	m.quorums = slices.DeleteFunc(m.quorums, func(old quorum) bool { return old.term == q.term && old.winner == q.winner })
@@ -79,9 +79,9 @@ func (m *Machine) promise(q *quorum, s *server) {
 	m.by = q.by // the line that a finding cites
 	s.disk.term.raise(q.term, q.by)
 	if q.winner == Nil {
-		m.keepsLog(s, q.entry, q.term)
+		m.noteDurableLog(s, q.entry, q.term)
 	} else if _, isProven := s.disk.vote(q.term); !isProven {
-		m.keepsVote(s, q.term, q.winner)
+		m.noteDurableVote(s, q.term, q.winner)
 	}
 	m.by = now
 }

@@ -16,10 +16,10 @@ func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
 	}
 	sender := m.server(msg.From)
 	if m.isOrderedRun() {
-		m.senderHasWon(s, sender, msg)
-		m.senderHasCounted(s, sender, msg)
+		m.checkSenderHasWon(s, sender, msg)
+		m.checkSenderHasCounted(s, sender, msg)
 	}
-	m.senderHasPrev(s, sender, msg)
+	m.checkSenderHasPrev(s, sender, msg)
 	if m.quiet {
 		return
 	}
@@ -47,9 +47,9 @@ func (a *Action) firstOfLeadersTerm() uint64 {
 	return 0
 }
 
-// senderHasPrev checks the previous entry of a request against the log of its sender. A stale request is left alone, since its
+// checkSenderHasPrev checks the previous entry of a request against the log of its sender. A stale request is left alone, since its
 // sender may have built it after it had stepped down.
-func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
+func (m *Machine) checkSenderHasPrev(s, sender *server, msg *Message) {
 	if msg.LogTerm == 0 || msg.Term < s.term.Lo.N {
 		return
 	}
@@ -66,8 +66,8 @@ func (m *Machine) senderHasPrev(s, sender *server, msg *Message) {
 	}
 }
 
-// senderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
-func (m *Machine) senderHasWon(s, sender *server, msg *Message) {
+// checkSenderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
+func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
 	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) {
 		return
 	}
@@ -86,7 +86,7 @@ func (m *Machine) senderHasWon(s, sender *server, msg *Message) {
 		return
 	}
 	b.Message = sprintf("server %s sent %s a request as leader of term %d; it has the votes of %s, which is not a majority of %s",
-		m.Name(sender.id), m.Name(msg.To), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.configs[1])))
+		m.Name(sender.id), m.Name(msg.To), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.config())))
 	b.Allowed = sprintf("no AppendEntries until a majority has voted for %s in term %d", m.Name(sender.id), msg.Term)
 	verb := "receives"
 	if s == sender {
@@ -105,9 +105,9 @@ func (s *server) votedFor(candidate ID, term uint64) bool {
 	return s.disk.votes[len(s.disk.votes)-1].term > term
 }
 
-// senderHasCounted checks that a majority may have acknowledged a leaderCommit that no line has shown before. The receipt is not
+// checkSenderHasCounted checks that a majority may have acknowledged a leaderCommit that no line has shown before. The receipt is not
 // yet among the answers, so a request cannot vouch for itself.
-func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
+func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 	n := msg.Commit
 	heard := m.answersIn(sender, msg.Term)
 	if n <= m.MaxCommit || heard == nil || !m.showsCopies(msg) {
@@ -134,7 +134,7 @@ func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
 		return
 	}
 	b.Message = sprintf("leader %s of term %d told %s that %d is committed; of the voters %s, only %s had entry %d by then",
-		m.Name(sender.id), msg.Term, m.Name(s.id), m.written(n), m.configText(m.Group.ConfigOf(s.configs[1])), m.setText(held), m.written(counted))
+		m.Name(sender.id), msg.Term, m.Name(s.id), m.written(n), m.configText(m.Group.ConfigOf(s.config())), m.setText(held), m.written(counted))
 	m.BecauseLeader(b, msg.Term)
 	m.becauseAnswered(b, sender)
 	b.Allowed = sprintf("a leaderCommit of at most %d", m.written(m.MaxCommit))
@@ -144,7 +144,7 @@ func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
 
 // showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
 func (m *Machine) showsCopies(request *Message) bool {
-	return m.Group.Implied&ImpliedCopies == 0 && (m.logs(conventions.FollowerLogs) || request.Entries > 0)
+	return m.Group.Implied&ImpliedCopies == 0 && (m.hasConvention(conventions.FollowerLogs) || request.Entries > 0)
 }
 
 // addLogsThatReach adds the servers whose lines allow a log that reaches an index.
@@ -156,9 +156,9 @@ func (m *Machine) addLogsThatReach(servers *Set, index uint64) {
 	}
 }
 
-// acceptsAfterPrev is the consistency check for a follower that acknowledges the log of a leader of whom little else is known.
+// checkAcceptsAfterPrev is the consistency check for a follower that acknowledges the log of a leader of whom little else is known.
 // That log has the previous entry of the leader's last request, so s must have it too.
-func (m *Machine) acceptsAfterPrev(s *server, answer *Message) {
+func (m *Machine) checkAcceptsAfterPrev(s *server, answer *Message) {
 	r := s.leaderRequests.last(AppendEntriesRequest, answer.To, answer.Term)
 	namesPrevious := r != nil && r.LogTerm != 0 && r.LogIndex != 0
 	if !namesPrevious || r.LogIndex > answer.Match { // a lower answer belongs to an earlier request

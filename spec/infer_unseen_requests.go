@@ -26,8 +26,8 @@ func (m *Machine) inOwnTerm(s *server) bool {
 	return termShown || m.believes(ShowsTerm) && m.begun == term
 }
 
-// mayHaveTaken makes the log and the commit index of s unknown, if an unseen request may have reached it.
-func (m *Machine) mayHaveTaken(s *server) {
+// allowUnseenRequests makes the log and the commit index of s unknown, if an unseen request may have reached it.
+func (m *Machine) allowUnseenRequests(s *server) {
 	requestsUnseen := s.anyRequest || m.electionsOnly()
 	if requestsUnseen && s.roles != only(Leader) && !m.inOwnTerm(s) {
 		s.logs = anyLog(m.by)
@@ -50,9 +50,9 @@ func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 	}
 }
 
-// catchesUp forgets the unseen messages once s has committed a newer entry. If entry 8 was created after them, they
+// noteCaughtUp forgets the unseen messages once s has committed a newer entry. If entry 8 was created after them, they
 // bring, acknowledge and commit at most entry 7.
-func (m *Machine) catchesUp(s *server) {
+func (m *Machine) noteCaughtUp(s *server) {
 	committedNewer := s.newerEntryIndex != 0 && s.commit.Lo.N >= s.newerEntryIndex
 	if committedNewer && s.term.exact() && m.seesReceipts() {
 		s.anyRequest = false

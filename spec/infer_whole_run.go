@@ -16,9 +16,9 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 	switch {
 	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
 	case g.WholeRun && s.lastLine == 0:
-		m.startsEmpty(s)
+		m.startEmpty(s)
 	case g.Complete && m.believes(ShowsSends|ShowsReceives):
-		m.joinsFirstElection(s, a)
+		m.joinFirstElection(s, a)
 	}
 	if m.ofState {
 		m.prepareState(s, a)
@@ -30,16 +30,16 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 	}
 	m.recallCommit(s, a)
 	if g.WholeRun && m.reading == NothingMissing {
-		m.takesOneStep(s, a)
-		m.appendsOnItsLines(s, a)
+		m.checkTakesOneStep(s, a)
+		m.limitLeaderAppends(s, a)
 	}
 }
 
-// startsEmpty gives s the initial state.
-func (m *Machine) startsEmpty(s *server) {
+// startEmpty gives s the initial state.
+func (m *Machine) startEmpty(s *server) {
 	s.term = Range{Lo: Bound{0, m.by}, Hi: Bound{lastInitialTerm, m.by}}
 	s.commit, s.applied, s.commitBeforeRestart = exactly(0, m.by), exactly(0, m.by), 0
-	s.becomes(Follower, m.by)
+	s.become(Follower, m.by)
 	s.vote = votedFor(Nil, m.by)
 	s.logs.set(Log{}, m.by)
 	s.disk.logs = s.logs
@@ -47,8 +47,8 @@ func (m *Machine) startsEmpty(s *server) {
 	s.anyRequest, s.anyAnswer = false, false
 }
 
-// joinsFirstElection rules out messages from before a complete trace, if that shows the first election of its cluster.
-func (m *Machine) joinsFirstElection(s *server, a *Action) {
+// joinFirstElection rules out messages from before a complete trace, if that shows the first election of its cluster.
+func (m *Machine) joinFirstElection(s *server, a *Action) {
 	msg := &a.Message
 	offersEmptyLog := a.sends(RequestVoteRequest) && msg.Has&MsgLogIndex != 0 && msg.LogIndex == 0
 	sawTimeout := s.timeoutTerm != 0 && s.timeoutTerm == msg.Term   // the trace has this candidacy from its start
@@ -64,18 +64,18 @@ func (m *Machine) joinsFirstElection(s *server, a *Action) {
 	}
 }
 
-// takesOneStep checks what holds only because no step lies between two lines.
-func (m *Machine) takesOneStep(s *server, a *Action) {
+// checkTakesOneStep checks what holds only because no step lies between two lines.
+func (m *Machine) checkTakesOneStep(s *server, a *Action) {
 	heardOfTerm := s.term.exact() && s.highestTermReceived.N >= s.term.Lo.N && s.highestTermReceived.N != Any
 	followedIntoTerm := heardOfTerm && s.role == UnknownRole && !s.vote.is(s.id)
 	if followedIntoTerm && s.roles.has(Follower) && !m.impliesMessages() { // an election of its own would have a line
-		s.becomes(Follower, s.term.Lo.By)
+		s.become(Follower, s.term.Lo.By)
 	}
 	resigns := a.Kind == BecomeFollower && a.Before.Role == Leader
 	hasOtherRole := s.role == Follower || s.role == Candidate
 	if resigns && hasOtherRole {
 		s.roles = only(s.role)
-		m.needsRole(s, Leader, RoleGraph, "resigns")
+		m.requireRole(s, Leader, RoleGraph, "resigns")
 		a.Before.Role = s.role // the name of the step has only implied the other role
 	}
 	if a.Kind == Timeout && m.leadsUntilTimeout(s, a) {
@@ -84,7 +84,7 @@ func (m *Machine) takesOneStep(s *server, a *Action) {
 	if a.Kind != Timeout || a.After.CurrentTerm <= s.term.Lo.N+1 {
 		return
 	}
-	m.mayEnter(s)
+	m.allowLaterTerms(s)
 	term, hi := a.After.CurrentTerm, s.term.Hi
 	if b := m.breaks(TermIncrements, s, s.term.reaches(term-1)); b != nil {
 		b.Message = sprintf("server %s became Candidate in term %d; its term was at most %d, and an election raises it by one", m.Name(s.id), term, hi.N)
@@ -110,9 +110,9 @@ func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
 	return s.highestTermReceived.N <= term
 }
 
-// appendsOnItsLines keeps the log of a leader from growing on a step that appends nothing. Its first entry may belong to
+// limitLeaderAppends keeps the log of a leader from growing on a step that appends nothing. Its first entry may belong to
 // its election, and a program may log an entry after it has sent it.
-func (m *Machine) appendsOnItsLines(s *server, a *Action) {
+func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 	if a.Kind == ClientRequest || a.Kind == ChangeConfiguration {
 		showsEnd := len(a.Entries) > 0 || a.After.Has&HasLastIndex != 0
 		if !showsEnd || a.Flags&Tentative != 0 {
@@ -130,6 +130,6 @@ func (m *Machine) appendsOnItsLines(s *server, a *Action) {
 	actsOnCommit := a.Kind == AdvanceCommitIndex || a.Kind == Apply || a.Kind == Acknowledge
 	usesLog := a.Kind == Send || actsOnCommit
 	if usesLog && !m.hidesAppends() {
-		l.Led = 0
+		l.stopGrowing()
 	}
 }

@@ -46,21 +46,23 @@ func (m *Machine) candidateLog(s *server) *offered {
 	}
 	// A crash may take the term, so that s catches up and campaigns in it again. All lines about that would have to be missing.
 	mayHaveCampaignedAgain := m.Group.Profile.mayForgetTerm() || m.action.shows(HasLastIndex)
-	if mayHaveCampaignedAgain && m.reading != NothingMissing && !m.logs(conventions.Restarts) {
+	if mayHaveCampaignedAgain && m.reading != NothingMissing && !m.hasConvention(conventions.Restarts) {
 		return nil
 	}
 	return &s.stood
 }
 
-// winsWithCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.
-func (m *Machine) winsWithCandidateLog(s *server) {
+// restoreCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.
+func (m *Machine) restoreCandidateLog(s *server) {
 	stood := m.candidateLog(s)
 	if stood == nil {
 		return
 	}
-	if s.logs.any && !m.action.shows(HasLastIndex) && m.keepLogs(s, stood.lastIndex, stood.lastTerm) {
-		s.mayAppend(0)
+	if s.logs.any && !m.action.shows(HasLastIndex) && m.tryLogEnd(s, stood.lastIndex, stood.lastTerm) {
+		s.stopAppending()
 		s.logs.by = stood.by
 	}
-	m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: stood.term, Index: stood.lastIndex + 1, Earlier: stood.by.Ref, Peer: stood.by.server()})
+	fact := leaderWithLength(s.id, stood.term, stood.lastIndex)
+	fact.Earlier, fact.Peer = stood.by.Ref, stood.by.server()
+	m.AddFact(fact)
 }

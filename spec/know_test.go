@@ -70,7 +70,7 @@ func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
 	if m.Group.Profile.CommitMayFall && 2*s.holders(v.CommitIndex).Len() <= len(v.Match) {
 		s.commitFall.lateAnswer = v.CurrentTerm // a majority had acknowledged its commit index
 	}
-	s.mayAppend(v.CurrentTerm)
+	s.allowAppendsIn(v.CurrentTerm)
 	unwritten := m.Lineage.Find(v.CurrentTerm) == 0 // its own entries will follow the log as it is
 	m.Lineage.Lead(v.CurrentTerm, v.ID, s.logs.of[0].Base, unwritten, by.Ref)
 }

@@ -12,7 +12,7 @@ func (m *Book) Lacks(id ID, truth *State) string {
 		s.roles |= only(Follower) | only(PreCandidate)
 	}
 	r.widenByUnloggedSteps(s)
-	r.mayEnter(s)
+	r.allowLaterTerms(s)
 	if s.roles.has(Leader) {
 		r.countAcknowledgements(s)
 	}

@@ -25,12 +25,39 @@ func wholeLog(t Tip) Log { return Log{Base: t, End: t.Index} }
 // whole reports whether all of l is known.
 func (l *Log) whole() bool { return l.Base.Index == l.End && (l.Base.Run != 0 || l.End == 0) }
 
-// reaches notes that l holds everything up to an index.
-func (l *Log) reaches(index uint64) {
-	if l.Least != 0 && l.Least <= index {
-		l.Least = index + 1
+// mayBeLonger reports whether the server may have appended entries after End as leader.
+func (l *Log) mayBeLonger() bool { return l.Led != 0 }
+
+// ledKnownTerm reports whether l may be longer, and only by entries of the term Led.
+func (l *Log) ledKnownTerm() bool { return l.mayBeLonger() && l.Led != Any }
+
+// stopGrowing rules out entries after End.
+func (l *Log) stopGrowing() { l.Led = 0 }
+
+// mayBeShorter reports whether the log may end before End.
+func (l *Log) mayBeShorter() bool { return l.Least != 0 }
+
+// shortestEnd returns the lowest index at which l may end, if it may be shorter.
+func (l *Log) shortestEnd() uint64 { return l.Least - 1 }
+
+// mayEndBefore reports whether l may be shorter by so much that it lacks an index.
+func (l *Log) mayEndBefore(index uint64) bool { return l.mayBeShorter() && l.shortestEnd() < index }
+
+// setShortestEnd lets l end anywhere from an index to End.
+func (l *Log) setShortestEnd(index uint64) { l.Least = index + 1 }
+
+// ruleOutShorter notes that l holds everything up to End.
+func (l *Log) ruleOutShorter() { l.Least = 0 }
+
+// exact reports whether all of l is known, and it ends at End for certain.
+func (l *Log) exact() bool { return l.whole() && !l.mayBeShorter() && !l.mayBeLonger() }
+
+// noteReaches notes that l holds everything up to an index.
+func (l *Log) noteReaches(index uint64) {
+	if l.mayEndBefore(index) {
+		l.setShortestEnd(index)
 		if l.Least > l.End {
-			l.Least = 0
+			l.ruleOutShorter()
 		}
 	}
 }
@@ -54,6 +81,18 @@ func (ls *Logs) all() []Log { return ls.of[:ls.n] }
 
 // one returns the log if only one is possible.
 func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
+
+// lastShown returns the log that a line has shown last. The others may have followed from it. It means nothing if any log is possible.
+func (ls *Logs) lastShown() *Log { return &ls.of[0] }
+
+// hasOne reports whether only one log is possible.
+func (ls *Logs) hasOne() bool { return ls.n == 1 }
+
+// isBounded reports whether the set lists the possible logs.
+func (ls *Logs) isBounded() bool { return ls.n > 0 }
+
+// onlyEmpty reports whether the only possible log has no entries.
+func (ls *Logs) onlyEmpty() bool { return ls.hasOne() && ls.lastShown().End == 0 }
 
 // add adds a log to the set. If the set overflows, any log becomes possible.
 func (ls *Logs) add(l Log) {
@@ -90,7 +129,7 @@ func (ls *Logs) set(l Log, by Mark) {
 // own reports whether the server may have appended entries of a term to l as leader.
 func (l *Log) own(term uint64) Truth {
 	mayBeThatTerm := term == 0 || l.Led == Any || l.Led == term
-	if l.Led != 0 && mayBeThatTerm {
+	if l.mayBeLonger() && mayBeThatTerm {
 		return Unknown
 	}
 	return Fails
@@ -148,7 +187,7 @@ func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
 // reach reports whether the log ends at an index or later.
 func (ls *Logs) reach(index uint64) Truth {
 	return ls.is(func(l *Log) Truth {
-		if l.End == Any || index > l.End && l.Led != 0 {
+		if l.End == Any || index > l.End && l.mayBeLonger() {
 			return Unknown
 		}
 		return Is(index <= l.End)

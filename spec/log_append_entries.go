@@ -4,18 +4,18 @@ package spec
 // and Figure 13). It takes all entries of a request at once. raft.tla takes one at a time, so [Log.Least] says which logs a line
 // may show in between.
 
-// mayHandle adds to ls every log that can result from handling r on one of its logs.
-func (m *Machine) mayHandle(ls *Logs, r *request) {
+// allowHandling adds to ls every log that can result from handling r on one of its logs.
+func (m *Machine) allowHandling(ls *Logs, r *request) {
 	if r.vague {
 		*ls = anyLog(ls.by) // the request may contain anything
 	}
 	for i := range ls.n {
-		m.handled(ls, &ls.of[i], r)
+		m.addLogsAfter(ls, &ls.of[i], r)
 	}
 }
 
-// handled adds to ls every log that can result from handling r on l.
-func (m *Machine) handled(ls *Logs, l *Log, r *request) {
+// addLogsAfter adds to ls every log that can result from handling r on l.
+func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 	// t is the last entry of the request. Its term may have become known since the request arrived.
 	t := r.log
 	if t.Run == 0 {
@@ -64,15 +64,15 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		ls.add(keeps)
 	}
 	if t.Run == 0 {
-		m.handledInPart(ls, l, r, whole)
+		m.addPartialLog(ls, l, r, whole)
 		return
 	}
 	// Otherwise it drops what conflicts, and ends up with the leader's log up to t.
 	next := wholeLog(t)
 	if !whole { // a line may show any step between
-		next.Least = r.LogIndex + 1
+		next.setShortestEnd(r.LogIndex)
 		if c, ok := m.Lineage.Common(l.Base, t); ok {
-			next.Least = c.Index + 1
+			next.setShortestEnd(c.Index)
 		}
 		if l.End != Any && l.End >= next.Least { // its own entries may be removed one by one
 			ls.add(Log{Base: l.Base, End: l.End, Least: next.Least, Led: l.Led})
@@ -81,8 +81,8 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	ls.add(next)
 }
 
-// handledInPart adds the log that results from a request whose entry terms are not all known.
-func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
+// addPartialLog adds the log that results from a request whose entry terms are not all known.
+func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, whole bool) {
 	prev := m.saw(r.LogIndex, r.LogTerm)
 	// If l already ends in the leader's term, it is a prefix of the leader's log. So the new log is known up to there, not
 	// only up to prev.
@@ -92,7 +92,7 @@ func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 	}
 	next := Log{Base: prev, End: r.end()}
 	if !whole {
-		next.Least = r.LogIndex + 1
+		next.setShortestEnd(r.LogIndex)
 	}
 	ls.add(next)
 }
@@ -109,7 +109,7 @@ func (m *Machine) logsAfterPending(s *server) Logs {
 		had = all.n
 		for k := range s.leaderRequests.of {
 			if r := &s.leaderRequests.of[k]; r.Term >= s.term.Lo.N {
-				m.mayHandle(&all, r)
+				m.allowHandling(&all, r)
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func (m *Machine) logsAfterPending(s *server) Logs {
 func (m *Machine) saw(index, term uint64) Tip {
 	t, agrees := m.Lineage.Saw(index, term, m.ref)
 	if !agrees {
-		m.diverged(m.by.server(), index, term, t)
+		m.noteDivergence(m.by.server(), index, term, t)
 	}
 	return t
 }
@@ -129,13 +129,13 @@ func (m *Machine) saw(index, term uint64) Tip {
 func (m *Machine) extend(t Tip, term uint64) Tip {
 	next, agrees := m.Lineage.Extend(t, term, m.ref)
 	if !agrees {
-		m.diverged(m.by.server(), t.Index+1, term, t)
+		m.noteDivergence(m.by.server(), t.Index+1, term, t)
 	}
 	return next
 }
 
-// diverged records the fact that a piece of a log contradicts what is known of the
+// noteDivergence records the fact that a piece of a log contradicts what is known of the
 // same entry elsewhere.
-func (m *Machine) diverged(id ID, index, term uint64, t Tip) {
+func (m *Machine) noteDivergence(id ID, index, term uint64, t Tip) {
 	m.AddFact(&Fact{Kind: Diverged, Server: id, Index: index, Term: term, Tip: t})
 }

@@ -3,19 +3,19 @@ package spec
 // This file explains a log that its server cannot have. log_compare.go has found that; here we pick the rule that was broken, and
 // the request that led to it.
 
-// wrongLog reports a last entry that s cannot have. rule is set for a vote request. If s wrongly accepted or removed
+// reportWrongLog reports a last entry that s cannot have. rule is set for a vote request. If s wrongly accepted or removed
 // entries, it returns the part of the log that is still known.
-func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip) {
-	shorter, _ := m.Lineage.At(s.logs.of[0].Base, index)
+func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (took Tip) {
+	shorter, _ := m.Lineage.At(s.logs.lastShown().Base, index)
 	if m.quiet {
 		return shorter
 	}
 	last := m.position(index, term)
-	l := &s.logs.of[0] // the log last shown; the others may have followed from it
+	l := s.logs.lastShown()
 	var r *request
 	if rule == nil {
 		if s.leads() && l.whole() && index <= l.End {
-			m.leaderCuts(s, l.Base, index, term)
+			m.noteLeaderCut(s, l.Base, index, term)
 			return shorter
 		}
 		rule, r = m.logRule(s, l, index)
@@ -26,7 +26,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	case PrevMatch:
 		if at, known := m.Lineage.At(l.Base, r.LogIndex); known { // in the leader's log they follow a different entry
 			term, _ := m.Lineage.Term(m.leaderLog(r.Term, r.LogIndex+1))
-			m.diverged(s.id, r.LogIndex+1, term, at)
+			m.noteDivergence(s.id, r.LogIndex+1, term, at)
 		}
 		took, _ = m.Lineage.At(l.Base, min(r.LogIndex, l.Base.Index)) // it still has what it had before those entries
 	case TruncateNeedsConflict, TruncateAtConflict:
@@ -41,10 +41,11 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	return took
 }
 
-// endsInTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
+// checkLastTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
 // is wrong if an earlier line has shown the term of that entry.
-func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
-	if index == 0 || m.quiet || s.logs.is(func(l *Log) Truth { return Is(l.whole() && m.lastTerm(l) != 0) }) != Holds {
+func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
+	hasLastTerm := func(l *Log) Truth { return Is(l.whole() && m.lastTerm(l) != 0) }
+	if index == 0 || m.quiet || s.logs.is(hasLastTerm) != Holds {
 		return
 	}
 	b := m.broken(rule, s)
@@ -56,9 +57,9 @@ func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
 	m.finish(b, sprintf("shows a log that ends at %d@0", m.written(index)), FieldLastIndex, FieldLastTerm, FieldMessageLogTerm)
 }
 
-// leaderCuts records the fact that a leader changed what was in its log. The invariant
+// noteLeaderCut records the fact that a leader changed what was in its log. The invariant
 // Leader Append-Only reports it.
-func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {
+func (m *Machine) noteLeaderCut(s *server, old Tip, index, term uint64) {
 	now, ok := m.Lineage.At(old, index)
 	if term != 0 && (!ok || m.Lineage.HasTerm(old, index, term) != Holds) {
 		now = m.saw(index, term)
@@ -104,7 +105,7 @@ func (m *Machine) conflicts(l *Log, t Tip) bool {
 // logMessage writes what is wrong with a log that ends with last.
 func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 	name := m.Name(s.id)
-	had := m.logText(&s.logs.of[0])
+	had := m.logText(s.logs.lastShown())
 	may := m.logsText(&s.logs)
 	b.Allowed = "a log that ends at " + may
 	switch b.Rule {
@@ -134,11 +135,11 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 	}
 }
 
-// cutsCommitted reports a log that lost what its server knew to be committed.
-func (m *Machine) cutsCommitted(s *server, index, term uint64) {
+// reportCommittedCut reports a log that lost what its server knew to be committed.
+func (m *Machine) reportCommittedCut(s *server, index, term uint64) {
 	if b := m.breaks(TruncateKeepsCommitted, s, Fails); b != nil {
-		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(&s.logs.of[0]), m.position(index, term), m.written(s.commit.Lo.N))
-		if l := &s.logs.of[0]; s.logs.any || l.End == Any || l.End <= index {
+		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(s.logs.lastShown()), m.position(index, term), m.written(s.commit.Lo.N))
+		if l := s.logs.lastShown(); s.logs.any || l.End == Any || l.End <= index {
 			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed", m.Name(s.id), m.position(index, term), m.written(s.commit.Lo.N))
 		}
 		b.Allowed = sprintf("removing entries after %d only", m.written(s.commit.Lo.N))
@@ -146,8 +147,8 @@ func (m *Machine) cutsCommitted(s *server, index, term uint64) {
 	}
 }
 
-// wrongEntry reports a line that names an entry which s cannot have.
-func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
+// reportWrongEntry reports a line that names an entry which s cannot have.
+func (m *Machine) reportWrongEntry(s *server, index, term uint64, rule *Rule) {
 	b := m.breaks(rule, s, Fails)
 	if b == nil {
 		return
@@ -161,7 +162,7 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	case ConflictRemoved:
 		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), m.written(index), term, own)
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
-		m.keptConflict(s, index)
+		m.noteKeptConflict(s, index)
 	case ApplyOwnLog:
 		b.Message = sprintf("server %s applied entry %d@%d; its log %s", m.Name(s.id), m.written(index), term, own)
 	case AckImpliesCommitted:
@@ -182,9 +183,9 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	m.finish(b, sprintf("shows entry %d@%d", m.written(index), term), fields...)
 }
 
-// keptConflict records that s never had an entry that it acknowledged. A leader that counted it may have had no
+// noteKeptConflict records that s never had an entry that it acknowledged. A leader that counted it may have had no
 // quorum.
-func (m *Machine) keptConflict(s *server, index uint64) {
+func (m *Machine) noteKeptConflict(s *server, index uint64) {
 	l, one := s.logs.one()
 	at, known := m.Lineage.At(l.Base, index)
 	if !one || !l.whole() || !known {

@@ -13,74 +13,77 @@ func (m *Machine) claimLog(s *server, c *State) {
 	switch {
 	case term < s.term.Lo.N:
 	case term > s.term.Hi.N:
-		m.entryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
+		m.checkEntryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
 	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
 		if m.Group.OfStates {
 			m.reportCandidateWithEntry(s, c)
 			break
 		}
-		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
+		m.requireRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 	if m.showsDeposedLeader(s) {
-		m.keepsOwnLog(s)
+		m.keepOwnLog(s)
 	}
-	m.logEnds(s, c.LastIndex, term, nil)
+	m.checkLogEnd(s, c.LastIndex, term, nil)
 	if term == 0 && c.Has&HasLastTerm != 0 {
-		m.endsInTermZero(s, c.LastIndex, AppendNeedsRequest)
+		m.checkLastTermZero(s, c.LastIndex, AppendNeedsRequest)
 	}
 	s.logShownAt = m.ref
 	isStateOfLeader := m.ofState && c.Role == Leader
 	switch { // everything it appended as leader is visible now
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
-		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
+		s.allowAppendsIn(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
 	case s.roles.has(Leader):
-		s.mayAppend(s.knownTerm())
-		m.logEndsAt(s, c.LastIndex)
+		s.allowAppendsIn(s.knownTerm())
+		m.compareGrowth(s, c.LastIndex)
 	default:
-		s.mayAppend(0)
+		s.stopAppending()
 	}
 }
 
-// logEnds checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
+// checkLogEnd checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
 // from a vote request. If it is nil, the rules about log changes apply.
-func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
-	if s.snapshot.loading && m.stillLoading(s, index, term) {
-		return
+func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
+	if s.snapshot.loading {
+		m.updateLoading(s, index, term)
+		if s.snapshot.loading { // the line shows the log from before the snapshot
+			return
+		}
 	}
 	s.logEndTerm = s.term.Lo.N
 	// A server that has committed 7 must not show a log that ends at 6.
 	if index < s.commit.Lo.N && rule == nil && !m.mayCutAsLeader(s, index) {
-		m.cutsCommitted(s, index, term)
+		m.reportCommittedCut(s, index, term)
 	}
 	l, one := s.logs.one()
 	// The common case: the log ends where it did before.
 	sameEnd := one && l.End == index && l.Base.Index == index
 	if sameEnd && (term == 0 || m.lastTerm(l) == term) {
-		l.Least = 0
+		l.ruleOutShorter()
 		return // as before
 	}
-	was := s.logs.of[0] // the log last shown; the others may have followed from it
+	was := *s.logs.lastShown()
 	choices := s.logs.n
-	if m.hasTaken(s, index, term) || m.keepLogs(s, index, term) {
+	if m.tryLastRequest(s, index, term) || m.tryLogEnd(s, index, term) {
 		// The request that brought these entries may have a send but no receipt.
 		for i := 0; m.deliversOnSend() && i < len(s.leaderRequests.of); i++ {
 			if r := &s.leaderRequests.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
-				m.dependsOnDelivery(s, r.by)
+				m.noteAssumedDelivery(s, r.by)
 			}
 		}
-		m.logMoved(s, &was, choices, index)
+		m.noteLogChange(s, &was, choices, index)
 		return
 	}
 	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
 	// yet.
-	if vote := s.vote; s.roles != only(Leader) && m.restartedInTerm(s) {
+	if vote := s.vote; s.roles != only(Leader) && m.tryRestartInTerm(s) {
 		s.vote = vote
-		if m.keepLogs(s, index, term) {
+		if m.tryLogEnd(s, index, term) {
 			return
 		}
 	}
 	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
-	took := m.wrongLog(s, index, term, rule)
+	took := m.reportWrongLog(s, index, term, rule)
 	if term != 0 {
 		took = m.saw(index, term)
 	}
@@ -96,18 +99,18 @@ func (m *Machine) mayCutAsLeader(s *server, index uint64) bool {
 	if !s.leads() {
 		return false
 	}
-	l := &s.logs.of[0]
-	isKnownLonger := s.logs.n > 0 && l.whole() && index < l.End
+	l := s.logs.lastShown()
+	isKnownLonger := s.logs.isBounded() && l.whole() && index < l.End
 	return isKnownLonger || !m.action.shows(HasLastIndex)
 }
 
-// hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of
+// tryLastRequest is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of
 // s to that one and returns true.
-func (m *Machine) hasTaken(s *server, index, term uint64) bool {
-	l := &s.logs.of[0]
+func (m *Machine) tryLastRequest(s *server, index, term uint64) bool {
+	l := s.logs.lastShown()
 	next := &s.logs.of[1]
 	// There must be exactly two logs: one before the request, and one after it that ends with index@term.
-	if s.logs.n != 2 || l.End >= index || l.Led != 0 {
+	if s.logs.n != 2 || l.End >= index || l.mayBeLonger() {
 		return false
 	}
 	endsThere := next.End == index && next.whole()
@@ -117,20 +120,20 @@ func (m *Machine) hasTaken(s *server, index, term uint64) bool {
 	*l = wholeLog(next.Base)
 	s.logs.n = 1
 	s.logs.by = m.by
-	m.mayBeOnDisk(s)
+	m.allowLogsOnDisk(s)
 	return true
 }
 
-// keepLogs narrows the logs of s to those that may end with index@term.
-func (m *Machine) keepLogs(s *server, index, term uint64) bool {
+// tryLogEnd narrows the logs of s to those that may end with index@term.
+func (m *Machine) tryLogEnd(s *server, index, term uint64) bool {
 	leads := s.leads()
-	return m.keep(s, func(l *Log) bool { return m.ends(l, index, term, leads) })
+	return m.keep(s, func(l *Log) bool { return m.tryEndingAt(l, index, term, leads) })
 }
 
-// ends narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
+// tryEndingAt narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
 // leader's log may have grown; leads means that the server certainly was the leader.
-func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
-	grewAsLeader := index > l.End && l.Led != 0
+func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
+	grewAsLeader := index > l.End && l.mayBeLonger()
 	ledUnknownTerm := l.Led == Any || term == 0 && !leads
 	switch {
 	case l.End == Any && index >= l.Base.Index: // the end was unknown
@@ -146,10 +149,10 @@ func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 		// It has appended entries as leader of term Led: with Led 3, 5@2 grows to 8@3.
 		*l = Log{Base: Tip{Index: index, Run: m.Lineage.Open(l.Led)}, End: index, Led: l.Led}
 		return true
-	case index < l.End && l.Least != 0 && index+1 >= l.Least:
+	case index < l.End && l.mayBeShorter() && index >= l.shortestEnd():
 		// The line shows the log halfway through a request, or after a crash. Cut l at index.
 		l.End = index
-		l.Least = 0
+		l.ruleOutShorter()
 		if index >= l.Base.Index {
 			break
 		}
@@ -162,7 +165,7 @@ func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 		return false
 	}
 	// The index fits. Now compare the term, or learn it if it was unknown.
-	l.Least = 0
+	l.ruleOutShorter()
 	if term == 0 || index == 0 {
 		return true
 	}
@@ -185,12 +188,12 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	// If this line shows the end of the log, a pending request cannot have changed that.
 	late := m.logsAfterPending(s)
 	shown := s.logShownAt == m.ref
-	end := s.logs.of[0].End
+	end := s.logs.lastShown().End
 	return m.narrow(s, &late, func(l *Log) bool {
 		if !shown {
 			return fit(l)
 		}
-		return m.ends(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
+		return m.tryEndingAt(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
 	})
 }
 
@@ -227,14 +230,14 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	s.logs.any = false
 	if moved {
 		s.logs.by = m.by
-		m.mayBeOnDisk(s)
+		m.allowLogsOnDisk(s)
 	}
 	return true
 }
 
-// logMoved counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
+// noteLogChange counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
 // first of the logs that s may have had, and choices is their number; 0 means any log.
-func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
+func (m *Machine) noteLogChange(s *server, old *Log, choices int, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
 	m.followConfig(s)
@@ -245,9 +248,9 @@ func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
 	case s.leads() && index > old.End:
 		m.decide(LeaderEntryTerm, Holds)
 		m.noteNewerEntry(s, index)
-		m.grew(old, l, choices == 1)
+		m.noteGrowth(old, l, choices == 1)
 	case s.leads():
-	case index > old.End && l.Led != 0: // it may have appended them itself as leader
+	case index > old.End && l.mayBeLonger(): // it may have appended them itself as leader
 		m.decide(AppendNeedsRequest, Unknown)
 	case index > old.End:
 		m.decide(PrevMatch, Holds)
@@ -259,9 +262,9 @@ func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
 	m.decide(TruncateKeepsCommitted, Is(index >= s.commit.Lo.N))
 }
 
-// grew records in the lineage that a leader's log grew from old to l. sure is false if it may have had another log.
-func (m *Machine) grew(old, l *Log, sure bool) {
-	if l.Led == 0 || l.Led == Any || l.Base.Run == 0 {
+// noteGrowth records in the lineage that a leader's log grew from old to l. sure is false if it may have had another log.
+func (m *Machine) noteGrowth(old, l *Log, sure bool) {
+	if !l.ledKnownTerm() || l.Base.Run == 0 {
 		return
 	}
 	// These are the first entries of its term, so the term's run begins right after the old log.
@@ -285,10 +288,10 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 			l.End = index
 			s.logs.by = m.by
 			has = Holds
-			m.mayBeOnDisk(s)
+			m.allowLogsOnDisk(s)
 		}
 		if has == Holds {
-			l.reaches(index)
+			l.noteReaches(index)
 			m.decide(rule, Holds)
 			return
 		}
@@ -304,10 +307,10 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 			l.Base = m.saw(index, term)
 			l.End = max(l.End, index)
 		}
-		l.reaches(index)
+		l.noteReaches(index)
 		return t != Fails
 	}) {
-		m.wrongEntry(s, index, term, rule)
+		m.reportWrongEntry(s, index, term, rule)
 		return
 	}
 	m.decide(rule, truth)

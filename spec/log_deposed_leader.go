@@ -16,13 +16,13 @@ type leadership struct {
 // maxLeaderships is for how many of its terms the late requests of a server are checked.
 const maxLeaderships = 4
 
-// beginsToLead records what s may know to be committed when it is elected.
-func (m *Machine) beginsToLead(s *server) {
+// beginLeadership records what s may know to be committed when it is elected.
+func (m *Machine) beginLeadership(s *server) {
 	if !m.Group.Profile.SendsAfterStepDown || !s.term.exact() {
 		return
 	}
 	commit := max(s.commit.Hi.N, s.commitBeforeRestart)
-	if l, one := s.logs.one(); one && l.Led == 0 {
+	if l, one := s.logs.one(); one && !l.mayBeLonger() {
 		commit = min(commit, l.End)
 	}
 	s.leaderships = append(s.leaderships[max(0, len(s.leaderships)+1-maxLeaderships):], leadership{term: s.term.Lo.N, commit: Bound{commit, m.by}})
@@ -38,8 +38,8 @@ func (s *server) leadership(term uint64) *leadership {
 	return nil
 }
 
-// mayHaveCounted raises the commit index that s may have reached as leader of its term.
-func (s *server) mayHaveCounted(n uint64, by Mark) {
+// allowCountedCommit raises the commit index that s may have reached as leader of its term.
+func (s *server) allowCountedCommit(n uint64, by Mark) {
 	s.commit.upTo(n, by)
 	s.countedCommit = max(s.countedCommit, n)
 	if led := s.leadership(s.term.Lo.N); led != nil {
@@ -47,8 +47,8 @@ func (s *server) mayHaveCounted(n uint64, by Mark) {
 	}
 }
 
-// mayEndLeadership records what leader s has committed and heard so far.
-func (s *server) mayEndLeadership() {
+// recordLeadership records what leader s has committed and heard so far.
+func (s *server) recordLeadership() {
 	led := s.leadership(s.term.Lo.N)
 	if led == nil {
 		return
@@ -67,19 +67,19 @@ func (m *Machine) showsDeposedLeader(s *server) bool {
 	return m.ignoresSuccessor(s) && m.action.After.Role == Leader
 }
 
-// keepsOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has
+// keepOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has
 // every entry of its own term, and none of a later one.
-func (m *Machine) keepsOwnLog(s *server) {
+func (m *Machine) keepOwnLog(s *server) {
 	term := s.term.Lo.N
 	newest := m.leaderLog(term, m.Lineage.Run(m.Lineage.Find(term)).End)
 	m.narrow(s, &s.logs, func(l *Log) bool {
-		l.reaches(newest.Index)
+		l.noteReaches(newest.Index)
 		return m.lastTerm(l) <= term && m.holds(l, newest) != Fails
 	})
 }
 
-// sendsLate checks a leader's request that s sends after it has stepped down.
-func (m *Machine) sendsLate(s *server, msg *Message) {
+// checkLateSend checks a leader's request that s sends after it has stepped down.
+func (m *Machine) checkLateSend(s *server, msg *Message) {
 	if index, term := m.entryOfSuccessor(msg); term != 0 {
 		m.reportLate(s, "entry "+m.position(index, term), "its log did not have that entry while it led", Bound{})
 		return

@@ -3,8 +3,8 @@ package spec
 // This file checks that the entries in an AppendEntries request are consecutive, and are those of its leader's log. The machine
 // assumes that a follower stores its leader's entries, so a corrupted request would otherwise go unnoticed.
 
-// entriesInRow checks that the entries which a request lists follow its prevLogIndex.
-func (m *Machine) entriesInRow(s *server, a *Action) {
+// checkEntriesInRow checks that the entries which a request lists follow its prevLogIndex.
+func (m *Machine) checkEntriesInRow(s *server, a *Action) {
 	msg := &a.Message
 	if msg.Has&MsgLogIndex == 0 || msg.Entries != uint64(len(a.Entries)) {
 		return
@@ -57,13 +57,13 @@ func (m *Machine) noteWrongRequest(s *server, a *Action) {
 	}
 }
 
-// arrivesAsSent checks that the entries which s receives are those of the leader's log.
-func (m *Machine) arrivesAsSent(s *server, a *Action) {
+// checkArrivesAsSent checks that the entries which s receives are those of the leader's log.
+func (m *Machine) checkArrivesAsSent(s *server, a *Action) {
 	msg := &a.Message
 	if m.leaderOf(msg.Term) != msg.From || m.server(msg.From).wrongEntriesTerm == msg.Term {
 		return
 	}
-	m.entriesInRow(s, a)
+	m.checkEntriesInRow(s, a)
 	index, term := m.foreignEntry(a)
 	if index == 0 {
 		return

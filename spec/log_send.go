@@ -3,22 +3,22 @@ package spec
 // This file checks the messages of replication when they are sent (Raft §5.3). A leader sends only entries that it has, and no
 // higher commit index than its own. A follower acknowledges only entries that match its leader's.
 
-// sendsAsLeader checks AppendEntries, heartbeats and snapshots.
-func (m *Machine) sendsAsLeader(s *server, msg *Message) {
+// checkSendsAsLeader checks AppendEntries, heartbeats and snapshots.
+func (m *Machine) checkSendsAsLeader(s *server, msg *Message) {
 	if s.role == Leader && s.roles.has(Leader) {
 		m.decide(AppendFromLeader, Holds)
 	} else {
-		m.needsLeader(s, AppendFromLeader, sent[msg.Type])
+		m.requireLeader(s, AppendFromLeader, sent[msg.Type])
 	}
-	m.leads(s.id, msg.Term)
+	m.noteLeader(s.id, msg.Term)
 	if msg.Has&MsgLeaderMatch != 0 {
-		m.keepsMatch(s, msg.To, msg)
+		m.checkKeepsMatch(s, msg.To, msg)
 	}
 	switch {
 	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex+msg.Entries > 0:
-		m.sendsEntries(s, msg)
+		m.checkSendsEntries(s, msg)
 	case msg.Type == InstallSnapshotRequest && msg.Has&MsgLogIndex != 0 && msg.LogIndex > 0:
-		m.restsOnCommit(s, msg.LogIndex, SnapshotCommitted)
+		m.checkRestsOnCommit(s, msg.LogIndex, SnapshotCommitted)
 		if msg.Has&MsgLogTerm != 0 && msg.LogTerm != 0 {
 			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SnapshotTerm)
 		}
@@ -27,20 +27,21 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 		return
 	}
 	if msg.Type == HeartbeatRequest && msg.To != s.id {
-		m.heartbeatWithinMatch(s, msg)
+		m.checkHeartbeatWithinMatch(s, msg)
 	}
 	if m.action.shows(HasCommit) {
-		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
+		m.checkRestsOnCommit(s, msg.Commit, SendsOwnCommit)
 	} else { // the line shows no commit index, so infer it from leaderCommit
-		m.commitsAtLeast(s, msg.Commit, SendsOwnCommit)
+		m.checkCommitsAtLeast(s, msg.Commit, SendsOwnCommit)
 	}
 }
 
-// sendsEntries checks that the entries which a request names are in the log of s.
-func (m *Machine) sendsEntries(s *server, msg *Message) {
+// checkSendsEntries checks that the entries which a request names are in the log of s.
+func (m *Machine) checkSendsEntries(s *server, msg *Message) {
 	names := func(index, term uint64) {
-		if term > msg.Term && m.ignoredRequests(s, index, term) {
-			m.wrongEntry(s, index, term, SendsOwnLog)
+		if term > msg.Term && m.needsPendingRequest(s, index, term) {
+			s.ruleOutPendingRequests() // taking one would have made it a follower in the entry's term
+			m.reportWrongEntry(s, index, term, SendsOwnLog)
 		}
 		m.claimEntryTerm(s, index, term, SendsOwnLog)
 	}
@@ -50,13 +51,13 @@ func (m *Machine) sendsEntries(s *server, msg *Message) {
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
 	}
-	m.entriesInRow(s, m.action)
+	m.checkEntriesInRow(s, m.action)
 	end := msg.LogIndex + msg.Entries
 	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
 		names(end, msg.LastTerm)
 	}
 	if truth := m.reaches(s, end); truth == Fails {
-		m.wrongEntry(s, end, 0, SendsWithinLog)
+		m.reportWrongEntry(s, end, 0, SendsWithinLog)
 	} else {
 		m.decide(SendsWithinLog, truth)
 	}
@@ -74,9 +75,9 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 	return s.logs.reach(index)
 }
 
-// heartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
+// checkHeartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
 // prevLogIndex to protect the receiver.
-func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
+func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
 	acknowledgedUnseen := s.anyAnswer || msg.Commit < s.newerEntryIndex
 	if acknowledgedUnseen || m.mayHaveUnseenRequest(s) || msg.Has&MsgLogIndex != 0 {
 		return
@@ -90,8 +91,8 @@ func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
 	}
 }
 
-// answersLeader checks a follower's acknowledgement or refusal against its log.
-func (m *Machine) answersLeader(s *server, msg *Message) {
+// checkAnswersLeader checks a follower's acknowledgement or refusal against its log.
+func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
 	switch {
 	case msg.Has&MsgSuccess == 0:
 		return
@@ -105,18 +106,18 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 		return
 	}
 	if s.role != PreCandidate { // the answer may have waited for the disk, and a pre-vote changes nothing
-		m.needsRole(s, Follower, StepDownOnAppend, "accepts entries")
+		m.requireRole(s, Follower, StepDownOnAppend, "accepts entries")
 	}
 	s.inferRole(Follower, m.by)
 	// Acknowledging 7 in term 3 claims that s has the log of the leader of term 3, up to entry 7.
 	t := m.leaderLog(msg.Term, msg.Match)
 	if l, one := s.logs.one(); one && m.holds(l, t) == Holds {
-		l.reaches(t.Index)
+		l.noteReaches(t.Index)
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
 	if l, one := s.logs.one(); one && m.holds(l, t) == Unknown {
-		m.acceptsAfterPrev(s, msg)
+		m.checkAcceptsAfterPrev(s, msg)
 	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
@@ -129,7 +130,7 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 				l.End = max(l.End, t.Index)
 			}
 		}
-		l.reaches(t.Index)
+		l.noteReaches(t.Index)
 		return h != Fails
 	}) {
 		m.decide(AckMatchesLog, truth)

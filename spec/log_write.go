@@ -10,28 +10,28 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 	if !m.between { // the step changes neither its term nor its role
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
-	m.needsLeader(s, EntryOrigin, "appends a new entry")
+	m.requireLeader(s, EntryOrigin, "appends a new entry")
 	hasAppended := !m.isFaulty() && a.Flags&Tentative == 0
 	if hasAppended && a.shows(HasTerm) && !m.mayBootstrap(s.term.Lo.N) { // whatever lines are missing, it claims to lead
-		m.leads(s.id, s.term.Lo.N)
+		m.noteLeader(s.id, s.term.Lo.N)
 	}
 	if m.ignoresSuccessor(s) {
-		m.keepsOwnLog(s)
+		m.keepOwnLog(s)
 	}
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
-		m.proposesConfig(s, a)
+		m.checkConfigProposal(s, a)
 	}
 	if m.tracksProposals() {
-		m.proposes(s, a)
+		m.countProposal(s, a)
 	}
 	for i := range a.Entries {
-		m.leadersEntry(s, &a.Entries[i])
+		m.checkLeadersEntry(s, &a.Entries[i])
 	}
-	m.writes(s, a)
+	m.checkWrites(s, a)
 }
 
-// leadersEntry checks that a new entry of a leader has its term.
-func (m *Machine) leadersEntry(s *server, e *Entry) {
+// checkLeadersEntry checks that a new entry of a leader has its term.
+func (m *Machine) checkLeadersEntry(s *server, e *Entry) {
 	if e.Kind == Signature && s.nextSignatureIndex == 0 && m.showsCommittable() {
 		s.nextSignatureIndex = e.Index
 	}
@@ -48,21 +48,21 @@ func (m *Machine) leadersEntry(s *server, e *Entry) {
 	}
 }
 
-// writes checks the entries that a line shows to be written to the log of s.
-func (m *Machine) writes(s *server, a *Action) {
+// checkWrites checks the entries that a line shows to be written to the log of s.
+func (m *Machine) checkWrites(s *server, a *Action) {
 	if len(a.Entries) == 0 {
 		return
 	}
 	for i := range a.Entries {
 		e := &a.Entries[i]
 		if e.Kind == Configuration {
-			m.configWritten(s, e)
+			m.noteConfigWritten(s, e)
 		}
 		before := uint64(0)
 		if i > 0 {
 			before = a.Entries[i-1].Term
 		}
-		m.entryAllowed(s, e, before)
+		m.checkEntryAllowed(s, e, before)
 	}
 	last := &a.Entries[len(a.Entries)-1]
 	leaderStores := a.Flags&(Persisting|Durable) != 0 && s.leads()
@@ -77,14 +77,14 @@ func (m *Machine) writes(s *server, a *Action) {
 		}
 		return
 	}
-	m.contiguous(s, &a.Entries[0])
+	m.checkContiguous(s, &a.Entries[0])
 	l, one := s.logs.one()
 	was := l.Base
 	led := l.Led
 	follow := one && l.whole() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
-		m.logEnds(s, last.Index, last.Term, nil)
+		m.checkLogEnd(s, last.Index, last.Term, nil)
 	}
 	if m.isFaulty() && follow { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
@@ -94,9 +94,9 @@ func (m *Machine) writes(s *server, a *Action) {
 	}
 }
 
-// entryAllowed checks that an entry's term is between that of the previous entry and the server's current term. before
+// checkEntryAllowed checks that an entry's term is between that of the previous entry and the server's current term. before
 // is the term of the previous entry, or 0 to look it up in the log.
-func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
+func (m *Machine) checkEntryAllowed(s *server, e *Entry, before uint64) {
 	if e.Term == 0 {
 		return
 	}
@@ -111,7 +111,7 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
 	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
 	if needsLaterTerm && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
-		m.mayEnter(s)
+		m.allowLaterTerms(s)
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
@@ -128,8 +128,8 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	}
 }
 
-// contiguous checks that an entry follows the last one, or replaces one.
-func (m *Machine) contiguous(s *server, e *Entry) {
+// checkContiguous checks that an entry follows the last one, or replaces one.
+func (m *Machine) checkContiguous(s *server, e *Entry) {
 	truth := s.logs.reach(max(e.Index, 1) - 1)
 	if truth == Fails { // a pending request may have filled the gap
 		late := m.logsAfterPending(s)
@@ -141,21 +141,21 @@ func (m *Machine) contiguous(s *server, e *Entry) {
 	}
 }
 
-// showsEntries checks the entries on a line against the server's log, and records their contents.
-func (m *Machine) showsEntries(s *server, a *Action) {
+// checkShownEntries checks the entries on a line against the server's log, and records their contents.
+func (m *Machine) checkShownEntries(s *server, a *Action) {
 	if a.Kind == Apply {
 		return
 	}
 	if a.Flags&Tentative == 0 {
-		m.holdsEntries(s, a)
+		m.checkHoldsEntries(s, a)
 	}
 	for i := range a.Entries {
 		m.noteEntryKind(&a.Entries[i])
 	}
 }
 
-// holdsEntries is [Machine.showsEntries] for a step that has happened.
-func (m *Machine) holdsEntries(s *server, a *Action) {
+// checkHoldsEntries is [Machine.checkShownEntries] for a step that has happened.
+func (m *Machine) checkHoldsEntries(s *server, a *Action) {
 	rule := AppendNeedsRequest
 	if a.Kind == Send {
 		rule = SendsOwnLog
@@ -176,12 +176,12 @@ func (m *Machine) holdsEntries(s *server, a *Action) {
 		if own && a.Kind == Send {
 			m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: a.Message.Term, Tip: Tip{e.Index, m.Lineage.Find(e.Term)}, Index: e.Index})
 		}
-		m.holdsContents(s, e)
+		m.checkHoldsContents(s, e)
 	}
 }
 
-// holdsContents compares the contents of an entry with what earlier lines showed.
-func (m *Machine) holdsContents(s *server, e *Entry) {
+// checkHoldsContents compares the contents of an entry with what earlier lines showed.
+func (m *Machine) checkHoldsContents(s *server, e *Entry) {
 	t := Tip{e.Index, m.Lineage.Find(e.Term)}
 	if t.Run == 0 {
 		return
@@ -191,7 +191,7 @@ func (m *Machine) holdsContents(s *server, e *Entry) {
 			m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: by, Tip: t, Index: e.Index, Hash: e.Hash, Earlier: earlier})
 		}
 	}
-	m.keepsKind(s, e, t)
+	m.checkKeepsKind(s, e, t)
 	m.rememberKind(s, t, e.Kind)
 	if e.Kind == Configuration && e.Config != 0 {
 		m.noteConfigEntry(t, e.Config, s.id)

@@ -8,7 +8,7 @@ package spec
 func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasTerm != 0 && !s.stays(c.CurrentTerm) {
 		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
-			m.mayCampaign(s)
+			m.allowCampaign(s)
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
@@ -36,7 +36,7 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 	applies := reconfigured && m.Group.Profile.ConfigOnApply
 	if applies {
-		m.commitsBeforeApplying(s, c)
+		m.checkCommitsBeforeApplying(s, c)
 	}
 	if c.Has&HasCommit != 0 {
 		if s.commit.is(c.CommitIndex) {
@@ -45,20 +45,20 @@ func (m *Machine) claim(s *server, c *State) {
 			m.claimCommit(s, c.CommitIndex)
 		}
 		if m.Group.Profile.CommitMayFall {
-			s.commitFall.shows(c.CommitIndex)
+			s.commitFall.noteCommit(c.CommitIndex)
 		}
 	}
 	if newSnapshot && !m.mayHaveLoadedSnapshot(s, c.SnapshotIndex) {
-		m.coversCommitted(s, c.SnapshotIndex)
+		m.checkCoversCommitted(s, c.SnapshotIndex)
 	}
 	if applies && !m.ofState {
-		m.configApplied(s, s.configs[1])
+		m.checkConfigApplied(s, s.config())
 	}
 	if c.Has&HasApplied != 0 {
 		m.claimApplied(s, c.AppliedIndex)
 	}
 	if c.Has&HasFirstIndex != 0 {
-		m.beginsAt(s, c.FirstIndex, LogFollowsSnapshot)
+		m.checkBeginsAt(s, c.FirstIndex, LogFollowsSnapshot)
 	}
 }
 

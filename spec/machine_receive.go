@@ -5,8 +5,8 @@ import "cmp"
 // This file replays a message that arrives. The server may handle it now, later or never, so it only adds to the possible states:
 // after leaderCommit 9, a commit index of 7 becomes one from 7 to 9.
 
-// receives replays the arrival of a message at s.
-func (m *Machine) receives(s *server, a *Action) {
+// replayReceipt replays the arrival of a message at s.
+func (m *Machine) replayReceipt(s *server, a *Action) {
 	msg := &a.Message
 	if a.Flags&Unsent != 0 {
 		m.server(msg.From).unbound() // some of the sender's lines are missing
@@ -22,13 +22,13 @@ func (m *Machine) receives(s *server, a *Action) {
 	}
 	// The line shows the state after the message, which may have made s step down.
 	if a.After.Has != 0 {
-		m.maySteppedDown(s)
+		m.allowStepDown(s)
 		if msg.Type == RequestVoteResponse { // or win
 			m.widenByUnloggedSteps(s)
 		}
 	}
 	if msg.Has&MsgTerm == 0 {
-		m.receivesWithoutTerm(s, msg.Type)
+		m.receiveWithoutTerm(s, msg.Type)
 		return
 	}
 	if msg.moves() {
@@ -41,18 +41,18 @@ func (m *Machine) receives(s *server, a *Action) {
 		m.judgeUnsentVote(msg)
 	}
 	if msg.Success || msg.Type == RequestVoteRequest {
-		m.provesPersisted(msg)
+		m.notePersisted(msg)
 	}
 	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
-		m.keepsMatch(s, msg.From, msg)
+		m.checkKeepsMatch(s, msg.From, msg)
 	}
 	if a.namesEntries() {
-		m.arrivesAsSent(s, a)
+		m.checkArrivesAsSent(s, a)
 	}
 	if m.Group.Shows&ShowsSends == 0 && m.isOwnTrace() {
 		m.judgeUnloggedSend(s, a)
 	}
-	m.arrives(s, msg)
+	m.allowEffectsOf(s, msg)
 }
 
 // showsEffects reports whether a receipt shows what all earlier messages have done to the commit index. It does if the
@@ -61,8 +61,8 @@ func (m *Machine) showsEffects(a *Action) bool {
 	return m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts()
 }
 
-// receivesWithoutTerm handles a message whose term is not shown.
-func (m *Machine) receivesWithoutTerm(s *server, t MessageType) {
+// receiveWithoutTerm handles a message whose term is not shown.
+func (m *Machine) receiveWithoutTerm(s *server, t MessageType) {
 	switch t {
 	case TimeoutNow: // an election has its own line
 		return
@@ -74,31 +74,31 @@ func (m *Machine) receivesWithoutTerm(s *server, t MessageType) {
 			s.snapshot.offers.unlisted = Any
 		}
 		s.anyRequest = true
-		s.mayLoad(Any, m.by)
-		m.mayHaveTaken(s)
+		s.allowLoading(Any, m.by)
+		m.allowUnseenRequests(s)
 	}
 	s.anyAnswer = true
 	s.newerEntryIndex = 0
 	s.highestTermReceived = Bound{Any, m.by}
 }
 
-// arrives widens the state of s by every effect that the message can have.
-func (m *Machine) arrives(s *server, msg *Message) {
+// allowEffectsOf widens the state of s by every effect that the message can have.
+func (m *Machine) allowEffectsOf(s *server, msg *Message) {
 	if msg.Type <= PreVoteResponse {
-		m.receivesElectionMessage(s, msg)
+		m.receiveElectionMessage(s, msg)
 		return
 	}
 	s.highestTermReceived.raise(msg.Term, m.by)
 	switch msg.Type {
 	case AppendEntriesResponse, InstallSnapshotResponse:
-		m.acknowledged(s, msg)
+		m.noteAcknowledgement(s, msg)
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		m.requested(s, msg)
+		m.noteLeaderRequest(s, msg)
 	}
 }
 
-// acknowledged records a follower's answer to leader s.
-func (m *Machine) acknowledged(s *server, msg *Message) {
+// noteAcknowledgement records a follower's answer to leader s.
+func (m *Machine) noteAcknowledgement(s *server, msg *Message) {
 	lastAnswerCounts := m.Group.Profile.MatchAsLastSaid
 	shown := msg.Has&MsgMatch != 0
 	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
@@ -121,7 +121,7 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 		return
 	}
 	if lastAnswerCounts {
-		m.mayLowerMatch(k, msg)
+		m.allowLowerMatch(k, msg)
 	}
 	if !shown {
 		k.upTo(Any, m.by)
@@ -131,21 +131,21 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
 	if m.by.kind() == Receive {
 		k.Lo.raise(msg.Match, m.by)
-		m.withinLeaderLog(s, msg)
+		m.checkWithinLeaderLog(s, msg)
 	}
 }
 
-// mayLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old
+// allowLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old
 // value stays possible if the answer may be a refusal, or if it is not certain which answer arrived last.
-func (m *Machine) mayLowerMatch(k *Range, msg *Message) {
+func (m *Machine) allowLowerMatch(k *Range, msg *Message) {
 	k.Lo = Bound{}
 	if msg.Has&MsgSuccess != 0 && m.by.kind() == Receive && !m.deliversOnSend() {
 		k.Hi = Bound{}
 	}
 }
 
-// withinLeaderLog checks that nobody acknowledges more than its leader has.
-func (m *Machine) withinLeaderLog(s *server, msg *Message) {
+// checkWithinLeaderLog checks that nobody acknowledges more than its leader has.
+func (m *Machine) checkWithinLeaderLog(s *server, msg *Message) {
 	if !s.leadsTerm(msg.Term) || msg.From == s.id || m.action.After.Role == Follower {
 		return
 	}
@@ -155,16 +155,16 @@ func (m *Machine) withinLeaderLog(s *server, msg *Message) {
 	}
 }
 
-// keepsMatch checks the matchIndex that a leader shows for a peer against the peer's acknowledgements. It may fall to
+// checkKeepsMatch checks the matchIndex that a leader shows for a peer against the peer's acknowledgements. It may fall to
 // 0 if the peer was removed and added again.
-func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
+func (m *Machine) checkKeepsMatch(s *server, peer ID, msg *Message) {
 	// Only the leader of this term has a matchIndex to compare.
 	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
 		return
 	}
 	p := &m.Group.Profile
 	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
-	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, mayLowerMatch has followed it
+	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, allowLowerMatch has followed it
 	if s.anyAnswer && unseenMayLower || lateMayLower {
 		return // an answer without a line may have lowered it, or a late one
 	}
@@ -188,9 +188,9 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	}
 }
 
-// requested records a leader's request, which s may handle at any time.
-func (m *Machine) requested(s *server, msg *Message) {
-	m.leads(msg.From, msg.Term)
+// noteLeaderRequest records a leader's request, which s may handle at any time.
+func (m *Machine) noteLeaderRequest(s *server, msg *Message) {
+	m.noteLeader(msg.From, msg.Term)
 	if msg.Type == InstallSnapshotRequest {
 		s.snapshot.offered = request{Message: *msg, by: m.by}
 		s.snapshot.offers.add(msg)
@@ -206,7 +206,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	}
 	s.commit.upTo(allowed, m.by)
 	if m.Group.Profile.CommitMayFall && msg.Type != InstallSnapshotRequest {
-		s.commitFall.receives(leastCommit(msg))
+		s.commitFall.noteRequest(leastCommit(msg))
 	}
 	if msg.Term > s.commitLimitTerm {
 		s.commitLimitTerm = msg.Term
@@ -218,7 +218,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	case HeartbeatRequest:
 		return
 	case InstallSnapshotRequest:
-		s.mayLoad(allowed, m.by)
+		s.allowLoading(allowed, m.by)
 	}
 	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
 	// allow any log for the rest of the term.
@@ -226,8 +226,8 @@ func (m *Machine) requested(s *server, msg *Message) {
 	n := 0
 	for i := range of {
 		r := &of[i]
-		canCompare := s.logs.n == 1 && (!r.vague || r.Type == InstallSnapshotRequest)
-		if r.Term < s.term.Lo.N || canCompare && m.holds(&s.logs.of[0], r.log) == Holds {
+		canCompare := s.logs.hasOne() && (!r.vague || r.Type == InstallSnapshotRequest)
+		if r.Term < s.term.Lo.N || canCompare && m.holds(s.logs.lastShown(), r.log) == Holds {
 			continue
 		}
 		of[n] = *r
@@ -238,7 +238,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	r.log = m.leaderLog(r.Term, r.end())
 	r.vague = r.hidesEntries()
 	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
-		m.mayHandle(&s.logs, r)
+		m.allowHandling(&s.logs, r)
 	}
 }
 

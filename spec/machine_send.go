@@ -3,14 +3,14 @@ package spec
 // This file checks a message that is sent against the state of its sender: its term, and the role that may send it.
 // election_request.go, election_vote.go and log_send.go check what each type of message carries.
 
-// sends checks a message that s sends.
-func (m *Machine) sends(s *server, msg *Message) {
+// replaySend checks a message that s sends.
+func (m *Machine) replaySend(s *server, msg *Message) {
 	// The receipt may be missing from the log, so the receiver may act on the message from now on.
 	if m.deliversOnSend() && msg.To != Nil {
 		if to := m.server(msg.To); msg.Has&MsgTerm != 0 {
-			m.arrives(to, msg)
+			m.allowEffectsOf(to, msg)
 		} else {
-			m.receivesWithoutTerm(to, msg.Type)
+			m.receiveWithoutTerm(to, msg.Type)
 		}
 	}
 	if msg.Type == InstallSnapshotRequest && msg.To != Nil {
@@ -18,24 +18,24 @@ func (m *Machine) sends(s *server, msg *Message) {
 		m.server(msg.To).chunksReceivedTerm.raise(msg.Term, m.by)
 	}
 	if m.Group.Profile.CommitMayFall && (msg.Type == AppendEntriesResponse || msg.Type == HeartbeatResponse) {
-		s.commitFall.answers(&m.action.After)
+		s.commitFall.noteAnswer(&m.action.After)
 	}
 	if msg.relays() {
-		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
+		m.checkRestsOnCommit(s, msg.Commit, SendsOwnCommit)
 	}
 	switch {
 	// A pre-vote may carry a term that its sender has not entered, so it says nothing about the sender's state.
 	case msg.Type == PreVoteRequest:
-		m.asksForPreVote(s, msg)
+		m.checkPreVoteRequest(s, msg)
 		return
 	case msg.Type == PreVoteResponse:
-		m.preVotes(s, msg)
+		m.checkPreVote(s, msg)
 		return
 	case msg.Has&MsgTerm == 0:
 		return
 	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg):
 		if msg.Type != RequestVoteRequest {
-			m.sendsLate(s, msg)
+			m.checkLateSend(s, msg)
 		}
 		return
 	case s.term.is(msg.Term):
@@ -47,18 +47,18 @@ func (m *Machine) sends(s *server, msg *Message) {
 	}
 	switch msg.Type {
 	case RequestVoteRequest:
-		m.asksForVote(s, msg)
+		m.replayVoteRequest(s, msg)
 	case RequestVoteResponse:
 		if msg.Success {
-			m.grants(s, msg)
+			m.checkGrant(s, msg)
 		}
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		m.sendsAsLeader(s, msg)
+		m.checkSendsAsLeader(s, msg)
 	case AppendEntriesResponse:
-		m.answersLeader(s, msg)
+		m.checkAnswersLeader(s, msg)
 	}
 	if m.believes(ShowsPersist) && msg.Type != TimeoutNow {
-		m.writtenFirst(s, msg)
+		m.checkWrittenFirst(s, msg)
 	}
 }
 
@@ -82,7 +82,7 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 		m.decide(rule, Unknown)
 		return false
 	case msg.Term > s.term.Lo.N && m.action.After.Has&HasTerm != 0: // this very line shows its term
-		m.wrongTerm(s, msg.Term, rule)
+		m.reportWrongTerm(s, msg.Term, rule)
 		return false
 	case msg.Type == RequestVoteRequest && !m.announced(): // the line that names its election may come later
 		s.term.upTo(msg.Term, m.by)
@@ -92,21 +92,21 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 	return s.term.Lo.N == msg.Term
 }
 
-// ignoredRequests reports whether the line names an entry that only a pending request can bring, and then drops the
-// logs that such requests lead to. Call it if s cannot have taken one: it would then be a follower in the entry's term.
-func (m *Machine) ignoredRequests(s *server, index, term uint64) bool {
-	l := s.logs.of[0] // the log that a line showed last
+// needsPendingRequest reports whether the line names an entry that only a pending request can bring.
+func (m *Machine) needsPendingRequest(s *server, index, term uint64) bool {
+	l := s.logs.lastShown()
 	needsLeader := term > m.Group.Profile.BootstrapTerm
-	logIsKnown := s.logs.n > 0 && l.whole()
-	isNew := needsLeader && logIsKnown && m.hasEntry(&l, index, term) == Fails
-	if isNew {
-		s.logs.set(l, s.logs.by)
-	}
-	return isNew
+	logIsKnown := s.logs.isBounded() && l.whole()
+	return needsLeader && logIsKnown && m.hasEntry(l, index, term) == Fails
 }
 
-// needsRole checks that s has the role that a step needs. what says what it does.
-func (m *Machine) needsRole(s *server, r Role, rule *Rule, what string) {
+// ruleOutPendingRequests drops the logs that s would have after handling a pending request.
+func (s *server) ruleOutPendingRequests() {
+	s.logs.set(*s.logs.lastShown(), s.logs.by)
+}
+
+// requireRole checks that s has the role that a step needs. what says what it does.
+func (m *Machine) requireRole(s *server, r Role, rule *Rule, what string) {
 	if b := m.breaks(rule, s, s.is(r)); b != nil {
 		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role, r)
 		b.Allowed = sprintf("becoming %s first", r)

@@ -16,19 +16,19 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		m.countAcknowledgements(s) // what it may have committed when it led
 	}
 	if m.impliesMessages() && m.action.Stored == nil {
-		m.keepsWonTerm(s)
+		m.persistWonTerm(s)
 	}
 	emptyLog := c.Has&HasLastIndex != 0 && c.LastIndex == 0
 	staysVoter := emptyLog && m.staysVoter(s)
 	s.logs = m.logsAfterPending(s) // every log it may have had, shown or not
-	m.appendedNothing(s, c)
-	s.mayHaveAppended(0)
+	m.ruleOutAppends(s, c)
+	s.forgetEndIfLed(0)
 	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
 	open := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
 	if s.logs.any || d.logs.any {
 		d.logs = open
 	}
-	m.mayBeOnDisk(s)
+	m.allowLogsOnDisk(s)
 	if d.logs.any { // too many to track
 		d.logs = open
 	}
@@ -52,8 +52,8 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	// it again.
 	mayBeWiped := emptyLog && d.term.N > 0 && !m.showsOldDisk(s, c)
 	if mayBeWiped && !staysVoter && m.mayBeRemoved(s, s.configSince.Ref) {
-		m.comesBackEmpty(s, c)
-		m.startsFresh(s)
+		m.checkEmptyReturn(s, c)
+		m.startFresh(s)
 		d.logs.add(Log{})
 		s.term = Range{}
 		s.commit = Range{}
@@ -67,9 +67,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Early: m.action.Flags&Unplaced != 0})
 	// The crash may have come between writing a new term and the line for it.
 	if c.CurrentTerm > s.term.Hi.N && (c.VotedFor == s.id || c.Has&HasVote == 0) {
-		m.mayCampaign(s)
+		m.allowCampaign(s)
 	} else if c.CurrentTerm > s.term.Hi.N {
-		m.mayEnter(s)
+		m.allowLaterTerms(s)
 	}
 	// What its state machine or its snapshot holds is committed, even if an earlier restart has shown less.
 	s.commit.upTo(max(s.applied.Lo.N, s.snapshot.covers.Lo.N), m.by)
@@ -98,9 +98,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 	s.logs = m.logsOnDisk(s, c)
 	if m.mayBootstrap(s.term.Lo.N) {
-		s.mayAppend(m.Group.Profile.BootstrapTerm)
+		s.allowAppendsIn(m.Group.Profile.BootstrapTerm)
 	}
-	m.readsBack(s)
+	m.readBack(s)
 	l, one := s.logs.one()
 	known := one && l.whole()
 	unchanged := known && was.n == 1 && was.of[0].Base == l.Base
@@ -110,9 +110,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 }
 
-// readsBack leaves on the disk of s the logs that it may have after a restart, and those that lines have shown before. A process
+// readBack leaves on the disk of s the logs that it may have after a restart, and those that lines have shown before. A process
 // reads back writes that were never flushed, so a later loss of power may still undo a truncation.
-func (m *Machine) readsBack(s *server) {
+func (m *Machine) readBack(s *server) {
 	d := &s.disk
 	kept := 0
 	for i, l := range d.logs.all() {
@@ -122,12 +122,12 @@ func (m *Machine) readsBack(s *server) {
 		}
 	}
 	d.logs.n, d.logs.any = kept, false
-	m.mayBeOnDisk(s)
+	m.allowLogsOnDisk(s)
 }
 
-// appendedNothing rules out that s has appended entries without a line as leader, if the log that it reads back ends in
+// ruleOutAppends rules out that s has appended entries without a line as leader, if the log that it reads back ends in
 // another term. Such entries then explain no longer log. c is the state after the restart.
-func (m *Machine) appendedNothing(s *server, c *State) {
+func (m *Machine) ruleOutAppends(s *server, c *State) {
 	last := c.lastTerm()
 	if last == 0 || c.Has&HasLastIndex == 0 || last > c.CurrentTerm { // L10 reports the last case
 		return
@@ -137,23 +137,23 @@ func (m *Machine) appendedNothing(s *server, c *State) {
 		ledKnownTerm := l.Led != Any && l.Led > m.Group.Profile.BootstrapTerm
 		endsInKnownRequest := last > l.Led && !s.anyRequest // an unseen request may have continued its own entries
 		if ledKnownTerm && (last < l.Led || endsInKnownRequest) {
-			l.Led = 0
+			l.stopGrowing()
 		}
 	}
 }
 
-// losesEntriesWithTerm names the assumption if s restarts in a term, and its log may still have entries of a later one. L10
+// noteEntriesLostWithTerm names the assumption if s restarts in a term, and its log may still have entries of a later one. L10
 // decides that if the line shows the term of its last entry.
-func (m *Machine) losesEntriesWithTerm(s *server, term uint64) {
+func (m *Machine) noteEntriesLostWithTerm(s *server, term uint64) {
 	isLater := func(l Log) bool { return m.lastTerm(&l) > max(term, m.Group.Profile.BootstrapTerm) }
 	if !m.action.shows(HasLastTerm) && slices.ContainsFunc(s.logs.all(), isLater) {
-		m.assumes("term-first")
+		m.noteAssumption("term-first")
 	}
 }
 
-// startsFresh treats s as a new server that reuses an old name, with an empty disk. It owes nothing, but it must not win with
+// startFresh treats s as a new server that reuses an old name, with an empty disk. It owes nothing, but it must not win with
 // the votes that the old server got, which may still be under way.
-func (m *Machine) startsFresh(s *server) {
+func (m *Machine) startFresh(s *server) {
 	s.disk = disk{crashedIn: s.disk.crashedIn, wins: s.disk.wins}
 	s.highestCommit, s.formerCommit = Bound{}, Bound{}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
@@ -172,7 +172,7 @@ func (m *Machine) resetVolatileState(s *server, first bool) {
 		s.term.Hi.N = Any
 		s.commit.Hi = Bound{Any, m.by}
 	}
-	s.becomes(Follower, m.by)
+	s.become(Follower, m.by)
 	term := s.term.Lo.N
 	voteWasKnown := !first && s.term.exact() && !was.Any
 	requestsKnown := !s.anyRequest && !s.voteRequests.incomplete(term)
@@ -235,7 +235,7 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 			may.add(Log{Base: least, End: Any})
 		case !shown: // it may end anywhere from least to o.End
 			l := Log{Base: o.Base, End: o.End, Least: 1}
-			l.reaches(least.Index)
+			l.noteReaches(least.Index)
 			may.add(l)
 		case c.LastIndex < least.Index || c.LastIndex > o.End: // too short or too long to come from o
 		case c.LastIndex <= o.Base.Index:
@@ -290,11 +290,11 @@ func (m *Machine) mayBeRemoved(s *server, since Ref) bool {
 	for id := range m.configs {
 		c := m.Group.ConfigOf(ConfigID(id))
 		hasVoters := c != nil && c.hasVoters()
-		current := m.configs[id].shown > since || s.configs[1] == ConfigID(id)
+		current := m.configs[id].shown > since || s.config() == ConfigID(id)
 		if !hasVoters || !current || c.IsVoter(s.id) {
 			continue
 		}
-		if s.configs[1] == ConfigID(id) || !m.isOnlyOfNewcomers(ConfigID(id)) {
+		if s.config() == ConfigID(id) || !m.isOnlyOfNewcomers(ConfigID(id)) {
 			return true
 		}
 	}

@@ -45,8 +45,8 @@ func (m *Machine) noteOffer(s *server, vote *Message) {
 	}
 }
 
-// winsWithOfferedLog checks that s, which has crashed in its term, needs no vote that was given for a log that it has lost.
-func (m *Machine) winsWithOfferedLog(s *server) {
+// checkWinsWithOfferedLog checks that s, which has crashed in its term, needs no vote that was given for a log that it has lost.
+func (m *Machine) checkWinsWithOfferedLog(s *server) {
 	term := s.knownTerm()
 	l, one := s.logs.one()
 	crashedInTerm := s.disk.crashedIn >= term
@@ -82,8 +82,8 @@ func (m *Machine) winsWithOfferedLog(s *server) {
 
 const storeBeforeAsking = "send requests for votes only after the new term is on stable storage"
 
-// winsOnce checks that s has not won its term before a restart.
-func (m *Machine) winsOnce(s *server) {
+// checkWinsOnce checks that s has not won its term before a restart.
+func (m *Machine) checkWinsOnce(s *server) {
 	if !s.term.exact() || m.Group.Shows&ShowsSends == 0 {
 		return
 	}
@@ -106,16 +106,16 @@ func (m *Machine) winsOnce(s *server) {
 	}
 }
 
-// askedEarly records that a request for votes has arrived, although its sender s may not have stored the term.
-func (m *Machine) askedEarly(s *server, term uint64) {
+// noteEarlyRequest records that a request for votes has arrived, although its sender s may not have stored the term.
+func (m *Machine) noteEarlyRequest(s *server, term uint64) {
 	s.disk.asked.raise(term, m.by)
 	if m.mayHaveLost(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
-		m.keepsAskedTerm(s, s.term.Lo.N)
+		m.checkKeepsAskedTerm(s, s.term.Lo.N)
 	}
 }
 
-// keepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
-func (m *Machine) keepsAskedTerm(s *server, term uint64) {
+// checkKeepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
+func (m *Machine) checkKeepsAskedTerm(s *server, term uint64) {
 	if asked := s.disk.asked; term < asked.N && term >= s.disk.term.N {
 		m.noteHazard("forgotten-term", "server %s has forgotten term %d in a crash, although its request for votes in that term has reached %s",
 			m.Name(s.id), asked.N, m.Name(asked.By.server()))
@@ -131,6 +131,6 @@ func (m *Machine) judgeUnsentVote(vote *Message) {
 	wasAhead := r != nil && r.outranked
 	mayHaveLostEntries := voter.disk.crashedIn >= vote.Term
 	if wasAhead && !mayHaveLostEntries && !voter.askedUnseen(vote.Term) {
-		m.votesUpToDate(voter, r, UpToDate, "its vote")
+		m.checkVotesUpToDate(voter, r, UpToDate, "its vote")
 	}
 }

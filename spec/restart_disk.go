@@ -54,9 +54,9 @@ func (s *server) recallVote() {
 	}
 }
 
-// provesPersisted records what a received message proves about its sender's disk. A granted vote and an acknowledgement are
+// notePersisted records what a received message proves about its sender's disk. A granted vote and an acknowledgement are
 // proofs. So is a vote request, if candidates persist their own vote first.
-func (m *Machine) provesPersisted(msg *Message) {
+func (m *Machine) notePersisted(msg *Message) {
 	p := &m.Group.Profile
 	from := m.server(msg.From)
 	placed := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
@@ -66,17 +66,17 @@ func (m *Machine) provesPersisted(msg *Message) {
 		if !placed || msg.Has&MsgMatch == 0 || msg.Match == 0 {
 			return
 		}
-		m.keepsLog(from, m.leaderLog(msg.Term, msg.Match), msg.Term)
+		m.noteDurableLog(from, m.leaderLog(msg.Term, msg.Match), msg.Term)
 	case msg.Type == RequestVoteResponse && yes:
-		m.keepsVote(from, msg.Term, msg.To)
+		m.noteDurableVote(from, msg.Term, msg.To)
 	case msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting:
 		votedForItself := from.term.is(msg.Term) && from.vote.is(from.id)
 		if votedForItself || !m.mayBeOutsider(from) {
-			m.keepsVote(from, msg.Term, from.id)
+			m.noteDurableVote(from, msg.Term, from.id)
 		}
 	case msg.Type == RequestVoteRequest && p.mayForgetTerm():
 		if placed && msg.From != msg.To {
-			m.askedEarly(from, msg.Term)
+			m.noteEarlyRequest(from, msg.Term)
 		}
 		return
 	case msg.Type == RequestVoteRequest && msg.From != msg.To: // it proves the term alone
@@ -88,8 +88,8 @@ func (m *Machine) provesPersisted(msg *Message) {
 	}
 }
 
-// keepsVote records the fact that s has voted for a candidate.
-func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
+// noteDurableVote records the fact that s has voted for a candidate.
+func (m *Machine) noteDurableVote(s *server, term uint64, candidate ID) {
 	early := s.id != m.by.server() && m.action.Flags&Unplaced != 0
 	m.AddFact(&Fact{Kind: Voted, Server: s.id, Peer: candidate, Term: term, Early: early})
 	if _, ok := s.disk.vote(term); ok || early {
@@ -105,8 +105,8 @@ func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 	s.disk.from = max(s.disk.from, b.term)
 }
 
-// keepsLog notes that s has acknowledged the log up to t to the leader of a term.
-func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
+// noteDurableLog notes that s has acknowledged the log up to t to the leader of a term.
+func (m *Machine) noteDurableLog(s *server, t Tip, term uint64) {
 	d := &s.disk
 	switch {
 	case t.Run == 0 || term < d.proofTerm || t == d.proof: // unknown, outdated or repeated
@@ -134,8 +134,8 @@ func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
 	d.logs.n = n
 }
 
-// mayBeOnDisk notes that the current logs of s may reach its disk.
-func (m *Machine) mayBeOnDisk(s *server) {
+// allowLogsOnDisk notes that the current logs of s may reach its disk.
+func (m *Machine) allowLogsOnDisk(s *server) {
 	d := &s.disk
 	if d.logs.any {
 		return
@@ -143,7 +143,7 @@ func (m *Machine) mayBeOnDisk(s *server) {
 next:
 	for k := range s.logs.all() {
 		l := s.logs.of[k]
-		l.Least = 0 // any prefix may be on disk anyway
+		l.ruleOutShorter() // any prefix may be on disk anyway
 		for i := range d.logs.all() {
 			o := &d.logs.of[i]
 			if *o == l {
@@ -168,11 +168,11 @@ next:
 	}
 }
 
-// stores records what a line shows as persisted or as handed to the application.
-func (m *Machine) stores(s *server, a *Action) {
+// noteStored records what a line shows as persisted or as handed to the application.
+func (m *Machine) noteStored(s *server, a *Action) {
 	c := &a.After
 	if a.Flags&HandsOut != 0 && s.commit.exact() {
-		m.committed(s, s.commit.Lo.N, Unknown, true)
+		m.noteCommitted(s, s.commit.Lo.N, Unknown, true)
 	}
 	candidate, voted := s.vote.one()
 	if a.Flags&Persisting != 0 && voted && s.term.exact() {
@@ -193,7 +193,7 @@ func (m *Machine) stores(s *server, a *Action) {
 		}
 	}
 	if c.Has&HasVote != 0 && c.VotedFor != Nil && s.term.exact() {
-		m.keepsVote(s, s.term.Lo.N, c.VotedFor)
+		m.noteDurableVote(s, s.term.Lo.N, c.VotedFor)
 	}
 	// This line shows the whole log as durable, so no earlier log can come back after a crash.
 	l, one := s.logs.one()
@@ -203,15 +203,15 @@ func (m *Machine) stores(s *server, a *Action) {
 		d.proofTerm = s.term.Lo.N
 		d.proofBy = m.by
 		d.logs = Logs{}
-		m.mayBeOnDisk(s)
+		m.allowLogsOnDisk(s)
 	}
 }
 
-// writtenFirst checks that the term and the vote are on stable storage before a message that depends on them is sent.
+// checkWrittenFirst checks that the term and the vote are on stable storage before a message that depends on them is sent.
 // It needs a log that shows persistence.
-func (m *Machine) writtenFirst(s *server, msg *Message) {
+func (m *Machine) checkWrittenFirst(s *server, msg *Message) {
 	if m.action.Flags&Durable != 0 { // the line shows the write and the message
-		m.stores(s, m.action)
+		m.noteStored(s, m.action)
 	}
 	// If no write was shown yet, the term may have been on disk before.
 	d := &s.disk

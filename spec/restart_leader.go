@@ -4,8 +4,8 @@ package spec
 // others cannot tell its crash from a pause. The proof in formal/Core.tla has no such step, so the report names it as an
 // assumption.
 
-// resumes reports whether s takes up its leadership in its first step after a restart, and replays that.
-func (m *Machine) resumes(s *server, c *State) bool {
+// tryResuming reports whether s takes up its leadership in its first step after a restart, and replays that.
+func (m *Machine) tryResuming(s *server, c *State) bool {
 	term := c.CurrentTerm
 	run := m.Lineage.Run(m.Lineage.Find(term))
 	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(run.End, run.Low)
@@ -14,17 +14,17 @@ func (m *Machine) resumes(s *server, c *State) bool {
 	if !hasJustRestarted || !isItsTerm || !hasKeptEntries {
 		return false
 	}
-	m.assumes("leader-resumes")
+	m.noteAssumption("leader-resumes")
 	s.resignedTerm = 0
-	s.becomes(Leader, m.by)
-	s.mayAppend(term)
+	s.become(Leader, m.by)
+	s.allowAppendsIn(term)
 	s.useAnswersOf(term)
 	s.matchOf(s.id).upTo(Any, m.by)
 	for _, follower := range m.servers { // each acknowledges what it has again, without a new state
 		switch {
 		case follower == nil:
 		case follower.stored.Has&HasLastIndex != 0:
-			m.acknowledgesDisk(follower)
+			m.acknowledgeDisk(follower)
 		default:
 			m.implyAck(follower, m.action, term)
 		}

@@ -15,8 +15,8 @@ func (m *Machine) mayHaveLost(s *server, term uint64) bool {
 	return s.disk.crashedIn >= term && receiptsAreKnown
 }
 
-// countsCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.
-func (m *Machine) countsCopies(s *server, n uint64) {
+// checkCountedCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.
+func (m *Machine) checkCountedCopies(s *server, n uint64) {
 	term, index := s.term.Lo.N, max(n, m.firstOwn(s))
 	t := m.leaderLog(term, index)
 	if t.Run == 0 || !s.term.exact() {
@@ -43,7 +43,7 @@ func (m *Machine) countsCopies(s *server, n uint64) {
 		return m.isQuorum(s, others, n) == Fails
 	}
 	if isNeeded(s.id) {
-		m.keepsLog(s, t, term)
+		m.noteDurableLog(s, t, term)
 	}
 	if m.isOrderedRun() {
 		m.rememberQuorum(quorum{term: term, entry: t, members: held, configs: s.configs, by: m.by})
@@ -55,9 +55,9 @@ func (m *Machine) countsCopies(s *server, n uint64) {
 		}
 		o := m.server(ID(id))
 		l, one := o.logs.one()
-		isUnshown := one && l.Least != 0 && len(o.leaderRequests.of) == 0
+		isUnshown := one && l.mayBeShorter() && len(o.leaderRequests.of) == 0
 		if isUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
-			l.reaches(t.Index)
+			l.noteReaches(t.Index)
 		}
 	}
 }
@@ -65,17 +65,17 @@ func (m *Machine) countsCopies(s *server, n uint64) {
 // ownCopy says which commits of a leader need its own copy: those after the highest index that a quorum may hold without it.
 type ownCopy struct{ term, after uint64 }
 
-// othersHold notes that a quorum without leader s may hold its log up to an index.
-func (s *server) othersHold(index uint64) {
+// noteOthersHold notes that a quorum without leader s may hold its log up to an index.
+func (s *server) noteOthersHold(index uint64) {
 	if s.ownCopy.term != s.term.Lo.N {
 		s.ownCopy = ownCopy{term: s.term.Lo.N}
 	}
 	s.ownCopy.after = max(s.ownCopy.after, index)
 }
 
-// promisesOwnCopy is for a commit index n that s shows after its leadership has ended, and that nobody has shown before. So s has
+// promiseOwnCopy is for a commit index n that s shows after its leadership has ended, and that nobody has shown before. So s has
 // counted the copies itself. If it needed its own, that must be on its disk.
-func (m *Machine) promisesOwnCopy(s *server, n uint64) {
+func (m *Machine) promiseOwnCopy(s *server, n uint64) {
 	own := s.ownCopy
 	mayBeTold := n <= max(m.MaxCommit, s.commitLimit.N) || m.reading != NothingMissing || !m.believes(ShowsSends)
 	if own.term == 0 || n <= own.after || mayBeTold {
@@ -83,15 +83,15 @@ func (m *Machine) promisesOwnCopy(s *server, n uint64) {
 	}
 	entry, isKnown := m.entryAt(s, n)
 	if isKnown && m.Lineage.Run(entry.Run).Term == own.term {
-		m.keepsLog(s, entry, own.term)
+		m.noteDurableLog(s, entry, own.term)
 	}
 }
 
-// revealsEarlierCount is [Machine.countsCopies] for a commit that s shows only after its leadership has ended. The answers that it
+// checkEarlierCount is [Machine.checkCountedCopies] for a commit that s shows only after its leadership has ended. The answers that it
 // may have counted had no lines, so they were no promises until now.
-func (m *Machine) revealsEarlierCount(s *server, n uint64) {
+func (m *Machine) checkEarlierCount(s *server, n uint64) {
 	isOwnCount := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd) < n && n <= s.commit.Hi.N && !s.commit.open()
-	if !isOwnCount || !m.isOrderedRun() || !m.logs(conventions.FollowerLogs) {
+	if !isOwnCount || !m.isOrderedRun() || !m.hasConvention(conventions.FollowerLogs) {
 		return
 	}
 	entry, isKnown := m.entryAt(s, n)
@@ -141,8 +141,8 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 	m.finish(b, sprintf("commits %d", m.written(n)))
 }
 
-// countsVotes checks that the votes which s needs to win its term are still on the disks of their servers.
-func (m *Machine) countsVotes(s *server) {
+// checkCountedVotes checks that the votes which s needs to win its term are still on the disks of their servers.
+func (m *Machine) checkCountedVotes(s *server) {
 	if m.Restarts == 0 || !s.term.exact() || s.anyAnswer {
 		return
 	}

@@ -19,18 +19,17 @@ type server struct {
 	rolesBy Mark  // the line that showed it
 	logs    Logs
 
-	// configs are the configurations that may be in force: the one before the
-	// present line, and the one on it. 0 is any.
+	// configs are the configurations that may be in force, at beforeLine and onLine. 0 is any.
 	configs           [2]ConfigID
-	configAt          Ref         // the last line that showed configs[1]
+	configAt          Ref         // the last line that showed configs[onLine]
 	configSince       Mark        // the first line that showed it
 	configWas         ConfigID    // the configuration before it
-	configIndex       uint64      // the entry that brought configs[1], or the log's end when a line showed it; with ConfigOnApply a lower bound; 0 if unknown
+	configIndex       uint64      // the entry that brought configs[onLine], or the log's end when a line showed it; with ConfigOnApply a lower bound; 0 if unknown
 	configRun         RunID       // the run of that entry; 0 if unknown
 	lastConfigEntry   configEntry // the last entry that it wrote and that changes the voters
 	configAppliedAt   Ref         // the line where it applied a configuration that is not shown yet; otherwise 0
 	founding          founding
-	unexplainedConfig Mark // the line that showed configs[1] while its log was open; see [Machine.settleConfig]
+	unexplainedConfig Mark // the line that showed configs[onLine] while its log was open; see [Machine.settleConfig]
 
 	answers              // in its current term
 	laterAnswers answers // in a term that it may yet enter
@@ -112,6 +111,15 @@ type server struct {
 	owesAnswer    bool    // it has sent nothing since it received an AppendEntries
 }
 
+// The indexes of server.configs. The two differ only while a line that changes the configuration is replayed.
+const (
+	beforeLine = iota
+	onLine
+)
+
+// config returns the latest configuration of s; 0 if it is unknown.
+func (s *server) config() ConfigID { return s.configs[onLine] }
+
 // unbound makes every state possible for s. It is used before its first line and after missing lines.
 func (s *server) unbound() {
 	s.term = unbounded
@@ -141,8 +149,8 @@ func (s *server) unbound() {
 	s.stored = State{}
 }
 
-// becomes sets the role of s to one that a line shows.
-func (s *server) becomes(r Role, by Mark) {
+// become sets the role of s to one that a line shows.
+func (s *server) become(r Role, by Mark) {
 	s.roles = only(r)
 	s.role = r
 	s.rolesBy = by
@@ -177,13 +185,13 @@ func (m *Machine) State(id ID) (c State) {
 	c.AppliedIndex = s.applied.Lo.N
 	vote, known := s.vote.one()
 	c.VotedFor = vote
-	c.Config = s.configs[1]
+	c.Config = s.config()
 	c.Committable = s.committableIndex
 	c.SnapshotIndex = s.snapshot.covers.Lo.N
 	c.Has |= HasTerm.when(s.term.shown()) | HasCommit.when(s.commit.shown()) | HasApplied.when(s.applied.shown())
 	c.Has |= HasConfig.when(c.Config != 0) | HasSnapshot.when(s.snapshot.covers.exact())
 	c.Has |= HasVote.when(known || !s.vote.Any && s.vote.Of.Has(Nil)) // if it may have voted but no line has shown that, report no vote
-	if l := &s.logs.of[0]; s.logs.n > 0 && l.End != Any {
+	if l := s.logs.lastShown(); s.logs.isBounded() && l.End != Any {
 		c.LastIndex = l.End
 		c.LastTerm = m.lastTerm(l)
 		c.Has |= HasLastIndex | HasLastTerm.when(l.whole())

@@ -33,7 +33,7 @@ func (s *server) checkVariables() error {
 		s.logs.check("logs"),
 		relation(s.roles != 0, "some role is possible"),
 		relation(s.vote.Any || s.vote.Of != Set{}, "some vote is possible, if only Nil"),
-		relation(s.configs[0] == s.configs[1], "two configurations are in force only during a line"),
+		relation(s.configs[beforeLine] == s.config(), "two configurations are in force only during a line"),
 		relation(s.restartedAt <= s.startedAt, "a restart that is assumed counts as a start"),
 		relation(!s.snapshot.loading || s.snapshot.by.Ref != 0, "only a snapshot that a line has installed is being loaded"),
 	)

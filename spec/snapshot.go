@@ -38,7 +38,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	s.snapshot.noneOfItsOwn = false
 	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
 	if a.Index <= s.applied.Hi.N || m.Group.Profile.AppliesCommandsOnly {
-		m.restsOnCommit(s, a.Index, SnapshotCommitted)
+		m.checkRestsOnCommit(s, a.Index, SnapshotCommitted)
 		m.skipsCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
 	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
 		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), m.written(a.Index), m.written(s.applied.Hi.N))
@@ -82,23 +82,23 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		s.applied = unbounded
 		return
 	}
-	m.keepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
+	m.checkKeepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
 	if m.quiet {
 		s.applied = exactly(index, m.by) // report it only once
 	}
-	m.installsFresh(s, r, index)
-	m.installsOffered(s, index, term)
-	m.installsWhole(s, r, a, index)
+	m.checkInstallsFresh(s, r, index)
+	m.checkInstallsOffered(s, index, term)
+	m.checkInstallsWhole(s, r, a, index)
 	t := m.saw(index, term)
 	if t.Run == 0 && r.Type != NoMessage {
 		t = m.leaderLog(r.Term, index)
 	}
 	m.restore(s, t)
 	s.commit.upTo(index, m.by)
-	s.mayLoad(index, m.by)
+	s.allowLoading(index, m.by)
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
 	s.snapshot.offered = request{}
-	s.configs[1], s.configIndex = 0, 0 // the snapshot brings its own configuration, which may be the same
+	s.configs[onLine], s.configIndex = 0, 0 // the snapshot brings its own configuration, which may be the same
 	s.unexplainedConfig = Mark{}
 }
 
@@ -122,8 +122,8 @@ func (s *server) offerOf(index uint64) *request {
 	return last
 }
 
-// mayLoad allows the state machine of s to load a snapshot up to an index, now or later.
-func (s *server) mayLoad(index uint64, by Mark) {
+// allowLoading allows the state machine of s to load a snapshot up to an index, now or later.
+func (s *server) allowLoading(index uint64, by Mark) {
 	s.applied.upTo(index, by)
 	s.snapshot.covers.upTo(index, by)
 	if index != Any {
@@ -165,18 +165,17 @@ func (m *Machine) restore(s *server, t Tip) {
 	}
 	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.quiet
 	s.logs = kept
-	m.mayBeOnDisk(s)
+	m.allowLogsOnDisk(s)
 }
 
-// stillLoading reports whether a log that ends with index@term is the one that s had before it accepted a snapshot. It
+// updateLoading ends the loading of a snapshot, unless the log that ends with index@term is the one that s had before. The server
 // may show that log until it has loaded the snapshot. Term 0 is unknown.
-func (m *Machine) stillLoading(s *server, index, term uint64) bool {
+func (m *Machine) updateLoading(s *server, index, term uint64) {
 	sn := &s.snapshot
 	had, _ := m.Lineage.Term(sn.over)
 	oldLog := index == sn.over.Index && (term == 0 || term == had)
 	loaded := s.commit.Lo.N >= sn.tip.Index || s.startedAt >= sn.by.Ref
 	sn.loading = sn.loading && oldLog && !loaded
-	return sn.loading
 }
 
 // replaced returns the end of the log that the snapshot at t replaces, or the zero Tip if that is not certain.
@@ -193,8 +192,8 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	return over
 }
 
-// installsFresh checks that a snapshot does not come from an older term.
-func (m *Machine) installsFresh(s *server, r *request, index uint64) {
+// checkInstallsFresh checks that a snapshot does not come from an older term.
+func (m *Machine) checkInstallsFresh(s *server, r *request, index uint64) {
 	// The snapshot may have come with another request than r.
 	otherRequest := r.LogIndex != 0 && r.end() != index || m.Group.Shows&ShowsReceives == 0
 	if r.Has&MsgTerm == 0 || otherRequest {
@@ -207,8 +206,8 @@ func (m *Machine) installsFresh(s *server, r *request, index uint64) {
 	}
 }
 
-// installsWhole compares a snapshot that is installed with the one that its sender took.
-func (m *Machine) installsWhole(s *server, r *request, a *Action, index uint64) {
+// checkInstallsWhole compares a snapshot that is installed with the one that its sender took.
+func (m *Machine) checkInstallsWhole(s *server, r *request, a *Action, index uint64) {
 	if !a.HasHash {
 		return
 	}
@@ -245,8 +244,8 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	}
 }
 
-// beginsAt checks that the snapshot of s covers everything before the first index of its log.
-func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
+// checkBeginsAt checks that the snapshot of s covers everything before the first index of its log.
+func (m *Machine) checkBeginsAt(s *server, first uint64, rule *Rule) {
 	covers := s.snapshot.covers
 	if m.hasNoSnapshot(s) {
 		covers = Range{}
@@ -257,7 +256,7 @@ func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
 		b.Allowed = sprintf("a log that begins at %d or earlier", m.written(taken+1))
 		m.finish(b, sprintf("has a log that begins at %d", m.written(first)), FieldEntryIndex, FieldSnapshotIndex)
 	}
-	m.discardsOldLog(s, first)
+	m.checkDiscardsOldLog(s, first)
 }
 
 // hasNoSnapshot reports whether s has started without a snapshot, and has neither taken nor received one since.
@@ -270,9 +269,9 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 	return sn.noneOfItsOwn && noneWasShown && noneHasArrived
 }
 
-// discardsOldLog checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
+// checkDiscardsOldLog checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
 // first index.
-func (m *Machine) discardsOldLog(s *server, first uint64) {
+func (m *Machine) checkDiscardsOldLog(s *server, first uint64) {
 	in := &s.snapshot
 	if in.over.Index == 0 || in.judged || first == 0 {
 		return

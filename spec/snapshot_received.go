@@ -53,8 +53,8 @@ func (m *Machine) wasOffered(s *server, index, term uint64) Truth {
 	return Is(slices.ContainsFunc(o.of, same)).unless(unseen)
 }
 
-// installsOffered checks that the snapshot which s installs has come from a leader. It may also load one of its own.
-func (m *Machine) installsOffered(s *server, index, term uint64) {
+// checkInstallsOffered checks that the snapshot which s installs has come from a leader. It may also load one of its own.
+func (m *Machine) checkInstallsOffered(s *server, index, term uint64) {
 	mayBeOwn := index <= max(s.commit.Lo.N, s.commitBeforeRestart) && s.snapshot.covers.reaches(index) != Fails
 	b := m.breaks(snapshotWasSent, s, m.wasOffered(s, index, term).unless(mayBeOwn))
 	if b == nil {
@@ -72,9 +72,9 @@ func (m *Machine) installsOffered(s *server, index, term uint64) {
 	m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldSnapshotIndex, FieldSnapshotTerm)
 }
 
-// coversCommitted checks that a new snapshot which a line shows holds only committed entries. A server may store a
+// checkCoversCommitted checks that a new snapshot which a line shows holds only committed entries. A server may store a
 // leader's snapshot before it moves its commit index, and a restart may leave the commit index behind its own.
-func (m *Machine) coversCommitted(s *server, index uint64) {
+func (m *Machine) checkCoversCommitted(s *server, index uint64) {
 	mayBeOffered := !m.ofState && m.wasOffered(s, index, 0) != Fails // for a state, see [Machine.mayHaveLoadedSnapshot]
 	if index <= s.commitBeforeRestart || m.outlivedCommit(s, index) || mayBeOffered {
 		return

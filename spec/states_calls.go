@@ -5,42 +5,42 @@ package spec
 // takeCall takes a leader's request, or a reply that agrees.
 func (m *Machine) takeCall(msg *Message) {
 	if msg.Type == AppendEntriesRequest {
-		m.claimsToLead(m.server(msg.From), msg)
+		m.checkClaimToLead(m.server(msg.From), msg)
 	} else {
-		m.countsReply(msg)
+		m.countReply(msg)
 	}
 }
 
-// claimsToLead checks that the sender of a leader's request can have won its term by now.
-func (m *Machine) claimsToLead(s *server, request *Message) {
+// checkClaimToLead checks that the sender of a leader's request can have won its term by now.
+func (m *Machine) checkClaimToLead(s *server, request *Message) {
 	leader := m.leaderOf(request.Term)
 	if leader == s.id || !m.isOrderedRun() {
 		return
 	}
-	m.was = m.State(s.id)
-	if leader != Nil { // Election Safety reports it
+	m.was = m.State(s.id) // a finding prints this state, and no step has set it for a call
+	if leader != Nil {    // Election Safety reports it
 		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: request.Term})
 	} else if m.believes(ShowsVote) {
-		m.senderHasWon(s, s, request)
+		m.checkSenderHasWon(s, s, request) // s stands for the receiver too, so that its own voters are counted
 	}
-	if leader != Nil || len(m.Breaches) > 0 {
+	if leader != Nil || len(m.Breaches) > 0 { // another server leads, or s lacks the votes
 		m.usurpedTerm = request.Term
 	}
 }
 
-// followsUsurper lets s have any log and commit index, if a server that does not lead has sent requests in its term. A
+// allowFollowingUsurper lets s have any log and commit index, if a server that does not lead has sent requests in its term. A
 // follower cannot tell those from its leader's, so only their sender is at fault.
-func (m *Machine) followsUsurper(s *server, c *State) {
+func (m *Machine) allowFollowingUsurper(s *server, c *State) {
 	if c.CurrentTerm == m.usurpedTerm && m.usurpedTerm != 0 && c.Role == Follower {
 		s.logs = anyLog(m.by)
 		s.commit.upTo(c.CommitIndex, m.by)
-		m.runBefore = Run{}
+		m.runBefore = Run{} // so its entries are not compared with those that the true leader has shown
 	}
 }
 
-// countsReply lets a vote or an acknowledgement that a call shows count towards a majority, since the state of its sender may be
+// countReply lets a vote or an acknowledgement that a call shows count towards a majority, since the state of its sender may be
 // written just after it. If that server shows its disk, only that counts.
-func (m *Machine) countsReply(reply *Message) {
+func (m *Machine) countReply(reply *Message) {
 	from := m.server(reply.From)
 	if from.stored.Has != 0 {
 		return
@@ -50,9 +50,15 @@ func (m *Machine) countsReply(reply *Message) {
 		return
 	}
 	if reply.Type == RequestVoteResponse {
-		from.hasAnsweredAhead = got.granted.AddNew(from.id) || from.hasAnsweredAhead
+		if !got.granted.Has(from.id) {
+			from.hasAnsweredAhead = true
+		}
+		got.granted.Add(from.id)
 		return
 	}
-	from.hasAnsweredAhead = from.hasAnsweredAhead || reply.Match > from.logs.of[0].End || reply.Match > got.matchOf(from.id).Hi.N
-	got.matchOf(from.id).upTo(reply.Match, m.by)
+	match := got.matchOf(from.id)
+	if reply.Match > from.logs.lastShown().End || reply.Match > match.Hi.N {
+		from.hasAnsweredAhead = true
+	}
+	match.upTo(reply.Match, m.by)
 }

@@ -19,7 +19,8 @@ func (c *campaignTerms) add(term uint64) {
 	if slices.Contains(c.terms, term) {
 		return
 	}
-	if c.terms = append(c.terms, term); len(c.terms) > maxShownTerms {
+	c.terms = append(c.terms, term)
+	if len(c.terms) > maxShownTerms {
 		c.since, c.terms = max(c.since, c.terms[0]+1), c.terms[1:]
 	}
 }
@@ -36,9 +37,9 @@ func (m *Machine) hasNotCampaigned(s *server, term uint64) bool {
 	return wouldBeListed && !slices.Contains(c.terms, term)
 }
 
-// votesByShownLog checks a new vote against the log that s had before its step, unless the step has left it a worse one. A vote
+// checkVotesByShownLog checks a new vote against the log that s had before its step, unless the step has left it a worse one. A vote
 // for the leader decides nothing, and some programs note their leader in that way.
-func (m *Machine) votesByShownLog(s *server, c *State) {
+func (m *Machine) checkVotesByShownLog(s *server, c *State) {
 	isNew := c.CurrentTerm > s.term.Lo.N || s.vote.is(Nil)
 	if !isNew || m.by.kind() == Restart || slices.Contains([]ID{Nil, s.id, m.leaderOf(c.CurrentTerm)}, c.VotedFor) {
 		return
@@ -46,12 +47,12 @@ func (m *Machine) votesByShownLog(s *server, c *State) {
 	own := offered{lastIndex: c.LastIndex, lastTerm: c.lastTerm()}
 	if o := m.server(c.VotedFor).offeredIn(c.CurrentTerm); o != nil && own.outranks(o.lastIndex, o.lastTerm) {
 		asks := Message{Type: RequestVoteRequest, Has: logPlace, From: c.VotedFor, To: s.id, Term: o.term, LogIndex: o.lastIndex, LogTerm: o.lastTerm}
-		m.votesUpToDate(s, &request{Message: asks, by: o.by}, UpToDate, "its vote")
+		m.checkVotesUpToDate(s, &request{Message: asks, by: o.by}, UpToDate, "its vote")
 	}
 }
 
-// holdsShownEntries checks that the last entry of s is one that its leader had shown. run is that of its term, as before the line.
-func (m *Machine) holdsShownEntries(s *server, c *State, run *Run) {
+// checkHoldsShownEntries checks that the last entry of s is one that its leader had shown. run is that of its term, as before the line.
+func (m *Machine) checkHoldsShownEntries(s *server, c *State, run *Run) {
 	if run.Leader == Nil || run.Leader == s.id || c.LastIndex <= run.End {
 		return
 	}
@@ -77,7 +78,7 @@ func (m *Machine) noteCommitTerm(s *server, c *State) {
 			first.after = c.CommitIndex
 		case c.CommitIndex <= m.MaxCommit:
 			s.commitFromVotes = max(s.commitFromVotes, c.CommitIndex)
-			m.assumes("later-commit")
+			m.noteAssumption("later-commit")
 		}
 	}
 	n := len(m.firstCommits)

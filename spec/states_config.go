@@ -8,11 +8,11 @@ import (
 // This file checks the configuration in a recorded state against the log in that state. It need not be one step from the server's
 // previous configuration, since a snapshot or a batch of entries may skip several.
 
-// proposesInState checks the configuration entries that leader s has appended since its last state.
-func (m *Machine) proposesInState(s *server, a *Action) {
+// checkProposalsInState checks the configuration entries that leader s has appended since its last state.
+func (m *Machine) checkProposalsInState(s *server, a *Action) {
 	var changes []Entry
 	for _, e := range a.Entries {
-		isNewAndOwn := s.logs.n == 1 && e.Index > s.logs.of[0].End && e.Term == a.After.CurrentTerm
+		isNewAndOwn := s.logs.hasOne() && e.Index > s.logs.lastShown().End && e.Term == a.After.CurrentTerm
 		if e.Kind == Configuration && isNewAndOwn {
 			changes = append(changes, e)
 		}
@@ -21,42 +21,42 @@ func (m *Machine) proposesInState(s *server, a *Action) {
 		return
 	}
 	m.endConfigLag(s, Any)
-	s.configs[1] = s.configs[0] // a win on this line has taken the new one already
+	s.configs[onLine] = s.configs[beforeLine]              // a win on this line has taken the new one already
 	if former, until := m.formerVoters(s); former != nil { // the same step may first have committed the previous change by these
-		m.commitsAtLeast(s, min(until, a.After.CommitIndex), nil)
+		m.checkCommitsAtLeast(s, min(until, a.After.CommitIndex), nil)
 	}
-	m.risksSecondChange(s, changes[0].Config)
-	m.proposesConfig(s, &Action{Entries: changes})
+	m.noteSecondChange(s, changes[0].Config)
+	m.checkConfigProposal(s, &Action{Entries: changes})
 	for i := range changes {
-		m.configWritten(s, &changes[i])
+		m.noteConfigWritten(s, &changes[i])
 	}
 }
 
-// risksSecondChange notes a leader that proposes other voters while an earlier change of them is not committed. With
+// noteSecondChange notes a leader that proposes other voters while an earlier change of them is not committed. With
 // [Profile.ConfigOnApply] that breaks no rule until a quorum is counted across both.
-func (m *Machine) risksSecondChange(s *server, next ConfigID) {
+func (m *Machine) noteSecondChange(s *server, next ConfigID) {
 	last, has := m.latestConfigEntry(s)
 	bothAreKnown := has == Holds && next != 0 && last.config != 0
 	if !m.Group.Profile.ConfigOnApply || !bothAreKnown {
 		return
 	}
-	bothChangeVoters := !m.sameVoters(s.configs[1], last.config) && !m.sameVoters(last.config, next)
+	bothChangeVoters := !m.sameVoters(s.config(), last.config) && !m.sameVoters(last.config, next)
 	if bothChangeVoters && last.tip.Index > max(m.MaxCommit, m.action.After.CommitIndex) {
 		m.noteHazard("two-pending-changes", "leader %s proposed %s while the change at %s was not committed",
 			m.Name(s.id), m.configText(m.Group.ConfigOf(next)), m.TipText(last.tip))
 	}
 }
 
-// usesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
+// checkUsesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
 // one up to some index between those that s has applied and committed.
-func (m *Machine) usesConfigOfLog(s *server, c *State) {
+func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 	if s.lastLine == 0 || m.by.kind() == Restart && c.SnapshotIndex == 0 {
 		mayBeNewcomer := s.lastLine == 0 || s.isJoining || c.LastIndex == 0
 		s.isJoining = mayBeNewcomer && !m.sameVoters(c.Config, m.Group.Voters)
 	}
 	isFirstLeader := c.Role == Leader && m.Elections == 1 && m.Group.WholeRun
 	if m.firstConfig.config == 0 && isFirstLeader {
-		m.firstConfig = founding{config: cmp.Or(s.configs[0], c.Config), by: m.by}
+		m.firstConfig = founding{config: cmp.Or(s.configs[beforeLine], c.Config), by: m.by}
 	}
 	due, truth := m.dueConfig(s, c)
 	s.isJoining = s.isJoining && truth != Holds
@@ -67,7 +67,7 @@ func (m *Machine) usesConfigOfLog(s *server, c *State) {
 	case s.configLags, truth == Fails && m.awaitsConfigEntry(c):
 		truth = Holds
 	case truth == Unknown && !isExcused:
-		m.votersHaveSource(s, c)
+		m.checkVotersHaveSource(s, c)
 	}
 	if len(m.changes) == 0 { // the rule has had nothing to check
 		return
@@ -103,7 +103,7 @@ func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
 	settled := c.CommitIndex
 	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 {
 		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
-		stored, _ := m.Lineage.Common(s.logs.of[0].Base, disk)
+		stored, _ := m.Lineage.Common(s.logs.lastShown().Base, disk)
 		settled = min(settled, stored.Index)
 	}
 	if settled > c.SnapshotIndex && (c.Role != Leader || p.CountsByFormerConfig) { // it may have committed the entry itself
@@ -112,8 +112,8 @@ func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
 	if c.Role == Leader { // it has campaigned with the entries of earlier terms
 		settled = max(settled+1, m.firstOwn(s)) - 1
 	}
-	_, truth := m.configBetween(s.logs.of[0].Base, max(settled, m.bootstrapEnd), c.LastIndex, c.Config)
-	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[0]
+	_, truth := m.configBetween(s.logs.lastShown().Base, max(settled, m.bootstrapEnd), c.LastIndex, c.Config)
+	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[beforeLine]
 	return due.tip.Index > settled && mayBeEarlier
 }
 
@@ -123,7 +123,7 @@ func (m *Machine) endConfigLag(s *server, index uint64) {
 		return
 	}
 	if e, has := m.latestConfigEntry(s); has == Holds && e.tip.Index <= index {
-		s.configs[0] = e.config
+		s.configs[beforeLine] = e.config
 	}
 }
 

@@ -2,20 +2,28 @@ package spec
 
 // This file checks recorded states that also show the server's disk; see [Action.Stored]. With asynchronous writes, the disk lags
 // behind the memory. Only what is on the disk counts towards a majority, and a restart must keep it.
+//
+// Three values describe a disk. a.Stored is what the current line shows. s.stored is the copy of that which stays until the server's
+// next state. s.disk is what a restart must keep, in any kind of trace; see restart_disk.go. A state passes through them in this order:
+//
+//  1. [Machine.checkKeepsStored] or [Machine.allowDroppingUnstored] compares it with s.stored, which is still that of the previous state.
+//  2. [Machine.store] replaces s.stored before the step is judged, since the step may count on the write.
+//  3. [Machine.finishDisk] copies the term and the vote to s.disk after the step, which is thus judged by the earlier ones.
 
 // store takes what a line shows to be on the disk of s, and delivers the answers that have waited for it.
 func (m *Machine) store(s *server, disk *State) {
 	s.stored, s.storedBy = *disk, m.by
-	m.acknowledgesDisk(s)
+	m.acknowledgeDisk(s)
 }
 
-func (m *Machine) acknowledgesDisk(s *server) {
+// acknowledgeDisk lets the leader that created the last stored entry of s count that copy.
+func (m *Machine) acknowledgeDisk(s *server) {
 	disk := &s.stored
 
 	// A commit counts the copies of an entry of the leader's own term. The answer may leave after s has entered a later term.
 	leader := m.leaderOf(disk.LastTerm)
 	if leader == s.id {
-		m.countsOwnDisk(s)
+		m.countOwnDisk(s)
 	} else if leader != Nil {
 		if acks := m.answersIn(m.server(leader), disk.LastTerm); acks != nil {
 			acks.matchOf(s.id).upTo(disk.LastIndex, m.by)
@@ -23,21 +31,21 @@ func (m *Machine) acknowledgesDisk(s *server) {
 	}
 }
 
-// storesVote records the vote of a state, if it has one, as being on the disk of s.
-func (m *Machine) storesVote(s *server, c *State) {
+// storeVote records the vote of a state, if it has one, as being on the disk of s.
+func (m *Machine) storeVote(s *server, c *State) {
 	vote := ballot{term: c.CurrentTerm, candidate: c.VotedFor}
 	if vote.candidate == Nil || vote == s.lastVote {
 		return
 	}
 	s.lastVote = vote
 	s.disk.term.raise(c.CurrentTerm, m.by)
-	m.keepsVote(s, c.CurrentTerm, c.VotedFor)
+	m.noteDurableVote(s, c.CurrentTerm, c.VotedFor)
 }
 
 // finishDisk makes the term and the vote that a line shows as stored bind s.
 func (m *Machine) finishDisk(s *server) {
 	s.disk.term.raise(s.stored.CurrentTerm, m.by)
-	m.storesVote(s, &s.stored)
+	m.storeVote(s, &s.stored)
 	if s.stored.VotedFor == Nil {
 		return
 	}
@@ -75,11 +83,12 @@ func (m *Machine) gatherVotes(s *server, term uint64) {
 	}
 }
 
-// countsOwnDisk limits the copy that leader s may count as its own to what it has stored.
-func (m *Machine) countsOwnDisk(s *server) {
+// countOwnDisk limits the copy that leader s may count as its own to what it has stored.
+func (m *Machine) countOwnDisk(s *server) {
 	if s.stored.Has&HasLastIndex == 0 || s.role != Leader {
 		return
 	}
+	// Only entries of its own term are committed by counting (Raft §5.4.2).
 	own := Bound{0, m.by}
 	if s.stored.LastTerm == s.term.Lo.N {
 		own.N = s.stored.LastIndex
@@ -87,11 +96,11 @@ func (m *Machine) countsOwnDisk(s *server) {
 	s.matchOf(s.id).Hi = own
 }
 
-// mayFallBack lets s drop what it has not stored, as after a failed write. Nobody can have relied on that, so it is as safe as a
+// allowDroppingUnstored lets s drop what it has not stored, as after a failed write. Nobody can have relied on that, so it is as safe as a
 // crash. And as in a crash, s must give up leading or campaigning in its term.
-func (m *Machine) mayFallBack(s *server, a *Action) {
+func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 	c := &a.After
-	if c.Role >= Candidate && a.Kind != Timeout {
+	if c.Role >= Candidate && a.Kind != Timeout { // it goes on as candidate or leader; a timeout would begin a new term
 		return
 	}
 	vote, isKnown := s.vote.one()
@@ -102,6 +111,8 @@ func (m *Machine) mayFallBack(s *server, a *Action) {
 	if !one || c.LastIndex >= l.End {
 		return
 	}
+	// The log has become shorter. The first dropped entry must be on neither disk: if the previous state had stored it, a leader may
+	// have counted it, and if this one has, its write did not fail.
 	lacksDropped := func(disk *State) bool {
 		end := Tip{disk.LastIndex, m.Lineage.Find(disk.LastTerm)}
 		return disk.Has&HasLastIndex != 0 && m.Lineage.Same(l.Base, end, c.LastIndex+1) == Fails
@@ -111,8 +122,8 @@ func (m *Machine) mayFallBack(s *server, a *Action) {
 	}
 }
 
-// keepsStored checks that s restarts with the entries that it had stored. c is its state after the restart.
-func (m *Machine) keepsStored(s *server, c *State) {
+// checkKeepsStored checks that s restarts with the entries that it had stored. c is its state after the restart.
+func (m *Machine) checkKeepsStored(s *server, c *State) {
 	stored := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
 	mayBeWiped := c.LastIndex == 0 && m.mayBeRemoved(s, s.configSince.Ref)
 	if stored.Run == 0 || c.Has&HasLastIndex == 0 || mayBeWiped {

@@ -5,8 +5,8 @@ import "slices"
 // This file takes the first states of a whole run as given. A library or its test may put entries, a snapshot, a term and a vote
 // on a disk before any server has led.
 
-// presetsTerm gives s the term with which it starts, and the vote if that comes with a log.
-func (m *Machine) presetsTerm(s *server, c *State) {
+// presetTerm gives s the term with which it starts, and the vote if that comes with a log.
+func (m *Machine) presetTerm(s *server, c *State) {
 	startsAsFollower := s.lastLine == 0 && c.Role == Follower
 	if !startsAsFollower || m.leader != Nil {
 		return
@@ -20,27 +20,27 @@ func (m *Machine) presetsTerm(s *server, c *State) {
 	}
 }
 
-// bootstraps gives s the first entries of its log, which no leader has written.
-func (m *Machine) bootstraps(s *server, a *Action) {
+// bootstrapLog gives s the first entries of its log, which no leader has written.
+func (m *Machine) bootstrapLog(s *server, a *Action) {
 	c, highest := &a.After, m.Group.Profile.BootstrapTerm
 	isFirst := s.lastLine == 0
+	// No line is lost, so nothing has reached s yet. It has only what was put on its disk, in a term up to that of the bootstrap.
 	if isFirst && m.believes(ShowsReceives) {
-		m.startsEmpty(s)
+		m.startEmpty(s)
 		s.term.upTo(highest, m.by)
 	}
-	isEmpty := s.logs.n == 1 && s.logs.of[0].End == 0
 	nobodyHasLed := m.leader == Nil && c.Role != Leader
-	mayBootstrap := isFirst || isEmpty && nobodyHasLed
+	mayBootstrap := isFirst || s.logs.onlyEmpty() && nobodyHasLed // a test may start a server, and bootstrap it afterwards
 	if !mayBootstrap || c.LastIndex == 0 || c.LastTerm > highest {
 		return
 	}
 	last := m.rootBootstrap(a)
 	s.logs.set(Log{Base: last, End: c.LastIndex}, m.by)
-	m.mayBeOnDisk(s)
+	m.allowLogsOnDisk(s)
 	m.bootstrapEnd = max(m.bootstrapEnd, c.LastIndex)
 	s.commit.upTo(c.LastIndex, m.by)
 	m.MaxCommit = max(m.MaxCommit, min(c.SnapshotIndex, c.LastIndex))
-	m.assumes("bootstrap")
+	m.noteAssumption("bootstrap")
 }
 
 // rootBootstrap adds the bootstrapped log on a line to the lineage, and returns its last entry if that has a term. The terms
@@ -52,9 +52,10 @@ func (m *Machine) rootBootstrap(a *Action) (last Tip) {
 		return m.Lineage.ofTermZero(c.LastIndex, m.ref)
 	}
 	for _, e := range shown {
-		if e.Term == 0 || e.Index <= last.Index {
+		if e.Term == 0 || e.Index <= last.Index { // the snapshot, the list and the last entry may be absent, or overlap
 			continue
 		}
+		// No election says where a bootstrapped term begins. Its first entry does, if it directly follows a known one.
 		if m.Lineage.Find(e.Term) == 0 && e.Index == last.Index+1 {
 			m.extend(last, e.Term)
 		}

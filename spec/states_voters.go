@@ -5,13 +5,13 @@ import "cmp"
 // This file asks about voters and leaders that nothing in a recording of states explains. The recording may just lack an entry or
 // a name, so these findings prevent a pass and accuse nobody.
 
-// votersHaveSource asks about voters that neither the header nor any entry of a whole run has.
-func (m *Machine) votersHaveSource(s *server, c *State) {
+// checkVotersHaveSource asks about voters that neither the header nor any entry of a whole run has.
+func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 	first := cmp.Or(m.Group.Voters, m.firstConfig.config)
 	switch {
 	case first == 0, m.sameVoters(c.Config, first), m.hasEntryFor(c.Config):
 		return
-	case c.Config == s.configs[0] && m.by.kind() == Observe: // the line neither changes them nor begins to use them
+	case c.Config == s.configs[beforeLine] && m.by.kind() == Observe: // the line neither changes them nor begins to use them
 		return
 	case !m.Group.ConfigOf(c.Config).hasVoters(): // it waits to be added
 		return
@@ -28,11 +28,11 @@ func (m *Machine) votersHaveSource(s *server, c *State) {
 	}
 }
 
-// hasBeenVoter asks about a new leader that no configuration has had as a voter. One that is being removed may still win
+// checkHasBeenVoter asks about a new leader that no configuration has had as a voter. One that is being removed may still win
 // (thesis §4.2.2).
-func (m *Machine) hasBeenVoter(s *server) {
+func (m *Machine) checkHasBeenVoter(s *server) {
 	hasVoter := func(id ConfigID) bool { return id != 0 && m.Group.ConfigOf(id).IsVoter(s.id) }
-	if m.reading != NothingMissing || s.configs[1] == 0 || hasVoter(m.Group.Voters) {
+	if m.reading != NothingMissing || s.config() == 0 || hasVoter(m.Group.Voters) {
 		return
 	}
 	for id := range m.configs {
@@ -42,7 +42,7 @@ func (m *Machine) hasBeenVoter(s *server) {
 	}
 	if b := m.broken(RoleGraph, s); b != nil {
 		b.Message = sprintf("server %s became Leader of term %d; the voters are %s, and it has never been one",
-			m.Name(s.id), s.term.Lo.N, m.configText(m.Group.ConfigOf(s.configs[1])))
+			m.Name(s.id), s.term.Lo.N, m.configText(m.Group.ConfigOf(s.config())))
 		b.Allowed = "staying Follower until it is a voter"
 		b.Doubt(`"voters" in the header or in "config" should name it; or this Raft lets a learner lead on purpose, which is safe (--skip V06)`)
 		m.finish(b, "becomes leader", FieldRole, FieldConfig)

@@ -84,7 +84,7 @@ func (r *stateReader) readSeq() (isOld bool) {
 
 // skipLines forgets the last state of a server whose next lines are missing, and returns the flags for the line after them.
 func (r *stateReader) skipLines() spec.ActionFlags {
-	isFirst := r.s.filled == 0
+	isFirst := r.s.awaitsFirstState()
 	r.s.State, r.s.restartsNext, r.restarts = spec.State{}, false, r.isMarkedAsRestart()
 	if isFirst || r.restarts { // the replay has no earlier number to compare it with
 		return spec.LinesLost | spec.SparseSeq

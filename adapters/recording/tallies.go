@@ -96,10 +96,11 @@ func (r *stateReader) byServer(k key) (items []serverValue) {
 			name = strconv.Itoa(len(items))
 		}
 		id := r.g.Find(r.renamed(name))
-		if id == spec.Nil || !named.AddNew(id) {
+		if id == spec.Nil || named.Has(id) {
 			addKey(&r.g.Recording.Ignored, k.String()+" (where it is not by server)")
 			return nil
 		}
+		named.Add(id)
 		items = append(items, serverValue{id, v})
 	}
 	return items
