@@ -37,6 +37,8 @@ type Options struct {
 	Login string
 	// Standalone lists the controllers that are formatted with --standalone. The others then know no first voters.
 	Standalone []int
+	// MoreVoters is how many first voters there are beyond three.
+	MoreVoters int
 }
 
 // A Cluster is three controllers (1, 2, 3), those added later, and a broker (10).
@@ -65,7 +67,7 @@ func NewCluster(r Release, folder string, o Options) (*Cluster, error) {
 	if c.commands, err = NewCommands(r, folder); err != nil {
 		return nil, err
 	}
-	for id := 1; id <= 3; id++ {
+	for id := 1; id <= 3+o.MoreVoters; id++ {
 		n := c.newNode(id)
 		n.Controller, n.Directory = true, newID()
 		c.Controllers = append(c.Controllers, n)

@@ -25,6 +25,8 @@ type Scenario struct {
 	Combined, Secured bool
 	// Forgets: a voter loses its disk and comes back as the same voter, which Raft does not allow.
 	Forgets bool
+	// MoreVoters is [Options.MoreVoters].
+	MoreVoters int
 	// Happens does it, and returns when the cluster serves again.
 	Happens func(c *Cluster) error
 }
@@ -48,6 +50,7 @@ var Scenarios = []Scenario{
 	{Name: "combined", Says: "the controllers are brokers too; a topic is deleted, and the leader is killed twice", Combined: true, Happens: quietThenKilled},
 	{Name: "secured", Says: "every listener demands TLS and SASL; a topic is deleted, and the leader is killed twice", Secured: true, Happens: quietThenKilled},
 	{Name: "deleted-meanwhile", Says: "a topic is deleted and created again while its broker is down", Combined: true, Happens: deletedMeanwhile},
+	{Name: "five", Says: "five controllers; the leader is killed twice, and then each node is stopped and started", MoreVoters: 2, Happens: killedThenRestarted},
 	{Name: "static", Says: "the leader is killed and started again, twice; static voters", Static: true, Happens: leaderKilled},
 }
 
@@ -81,7 +84,7 @@ type Play struct {
 
 // Run plays the scenario and leaves its recording in the folder.
 func (p Play) Run() error {
-	o := Options{RaftLevel: p.RaftLevel, Static: p.Static, Settings: p.Settings, Combined: p.Combined, Login: p.Login}
+	o := Options{RaftLevel: p.RaftLevel, Static: p.Static, Settings: p.Settings, Combined: p.Combined, Login: p.Login, MoreVoters: p.MoreVoters}
 	c, err := NewCluster(p.Release, filepath.Join(p.Folder, "run"), o)
 	if err != nil {
 		return err
@@ -154,6 +157,10 @@ func quiet(c *Cluster) error {
 
 func quietThenKilled(c *Cluster) error {
 	return steps(func() error { return quiet(c) }, func() error { return leaderKilled(c) })
+}
+
+func killedThenRestarted(c *Cluster) error {
+	return steps(func() error { return leaderKilled(c) }, func() error { return rollingRestart(c) })
 }
 
 // deletedMeanwhile leaves a broker with the directory of a topic that the quorum rightly no longer has.
