@@ -16,6 +16,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // againstKRaft checks the log of a quorum against KRaft.tla itself.
@@ -114,6 +115,38 @@ func TestKRaftChangedRecordings(t *testing.T) {
 			assert.Equal(t, c.want, r.Summary.Verdict)
 			require.NotEmpty(t, r.Summary.Findings)
 			assert.Contains(t, r.Summary.Findings[0].Message, c.message)
+
+			proposed := Reader(strings.NewReader(log.String()), "log", withKRaft(t))
+			assert.True(t, proposed.Summary.Module.Unchecked)
+			if c.want == replay.Violation {
+				assert.Equal(t, []spec.Ref{r.Summary.Findings[0].Ref}, proposed.Summary.Module.Refused, "the search refuses the same line")
+			} else {
+				assert.Empty(t, proposed.Summary.Module.Refused)
+			}
+		})
+	}
+}
+
+func withKRaft(t *testing.T) Options {
+	s, err := ReadSpecification("kraft", "", "")
+	require.NoError(t, err)
+	return Options{Spec: s}
+}
+
+// TestKRaftAllowsHealthyRecordings gives the built-in module logs, disks and dumps of real Kafka.
+func TestKRaftAllowsHealthyRecordings(t *testing.T) {
+	for _, path := range []string{
+		"../samples/kraft/3.9-to-4.4-upgrade/nodes", "../samples/kraft/3.9-truncation/nodes", "../samples/kraft/4.4-membership-nodes/nodes",
+		"../samples/kraft-metadata/3.9-snapshots/trace", "../samples/kraft-metadata/4.4-leader-killed/trace", "../samples/kraft-metadata/4.4-truncation/trace",
+		"testdata/records/behind-snapshot", "testdata/records/cleared-elr.txt.gz", "testdata/records/five-controllers.tar.xz",
+	} {
+		t.Run(path, func(t *testing.T) {
+			reports, err := Files([]string{path}, withKRaft(t))
+			require.NoError(t, err)
+			s := reports[0].Summary
+			assert.Equal(t, replay.Conforms, s.Verdict)
+			assert.False(t, s.Module.Unchecked)
+			assert.True(t, slices.ContainsFunc(s.Notes, func(n replay.Note) bool { return strings.Contains(n.Text, "were inferred") }))
 		})
 	}
 }

@@ -43,6 +43,7 @@ func takeIn(r, from *report.Report) verdict.Part {
 		return place(ref)
 	}
 	takeElections(r.Summary, from.Summary.Account)
+	takeModule(r.Summary, from.Summary.Module)
 	if from.Census != nil || census.Rows(from.InDoubt) != nil {
 		r.Census, r.InDoubt = from.Census, from.InDoubt
 	}
@@ -53,6 +54,22 @@ func takeIn(r, from *report.Report) verdict.Part {
 		}
 	}
 	return part
+}
+
+// takeModule adds what a built-in module has made of the second job.
+func takeModule(s *replay.Summary, from *replay.Module) {
+	m := s.Module
+	if m == nil || from == nil {
+		return
+	}
+	m.Allowed, m.Unchecked = m.Allowed+from.Allowed, m.Unchecked || from.Unchecked
+	for _, ref := range from.Refused {
+		m.Refused = append(m.Refused, ref|inSecond)
+	}
+	if m.Stop.Ref == 0 && from.Stop.Ref != 0 {
+		m.Stop = spec.Doubt{Ref: from.Stop.Ref | inSecond, Why: from.Stop.Why}
+		s.Doubt = m.Stop
+	}
 }
 
 // partOf returns what a finished report adds to another one about the same cluster.

@@ -109,6 +109,8 @@ type Opinion struct {
 	Module
 	Refusal *spec.Breach // of the first step that it does not allow; nil if there is none
 	Doubt   spec.Doubt   // from where on it cannot follow the trace
+
+	Inferred string // a sentence on the steps that it was given although the trace does not show them
 }
 
 // TakeOpinion adds the module's opinion to the machine's, before [Checker.Finish]. It returns the finding of a refusal, or nil.

@@ -133,6 +133,9 @@ func (c *Checker) noteModule(s *Summary, live []*trial) {
 	case c.opinion != nil:
 		m = &c.opinion.Module
 		s.Module, s.Doubt, m.Stop = m, c.opinion.Doubt, c.opinion.Doubt
+		if m.Allowed > 0 {
+			s.Notes = append(s.Notes, Note{Topic: "module", Text: c.opinion.Inferred})
+		}
 	case m.Name != "":
 		s.SecondOpinion = m
 	}

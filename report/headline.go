@@ -38,6 +38,7 @@ func (r *Report) gravest() string {
 func (r *Report) ofModule() string {
 	s := r.Summary
 	m := s.Module
+	isKRaft := m != nil && m.Name == "KRaft.tla"
 	refusal := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.Rule == own.Rules[0] })
 	switch {
 	case m == nil:
@@ -48,12 +49,16 @@ func (r *Report) ofModule() string {
 		return fmt.Sprintf("; %s rejects %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case m.Unchecked && s.Doubt.Ref != 0:
 		return fmt.Sprintf("; not checked against %s %s", m.Name, r.doubt())
+	case m.Unchecked && m.Allowed == 0 && isKRaft:
+		return "; not checked against KRaft.tla, which needs the controllers' logs or the metadata log"
 	case m.Unchecked && m.Allowed == 0:
 		return fmt.Sprintf("; not checked against %s, which needs a trace that shows the state of each server", m.Name)
 	case m.Unchecked:
 		return fmt.Sprintf("; only %s of %s were checked against %s", prose.Thousands(m.Allowed), prose.Plural(s.Actions, "step"), m.Name)
 	case m.Outside != 0:
 		return "; " + m.Name + " " + r.outsideCore(m)
+	case s.Violations > 0 && isKRaft:
+		return fmt.Sprintf("; %s allows its %s, but sees less than the rules in Go", m.Name, prose.Plural(m.Allowed, "step"))
 	case s.Violations > 0:
 		return fmt.Sprintf("; %s allows all steps, so it and the built-in machine disagree", m.Name)
 	}

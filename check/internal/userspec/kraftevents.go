@@ -5,42 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	kraftlog "github.com/tracecheck/tracecheck/adapters/kraft"
+	"github.com/tracecheck/tracecheck/check/internal/kraftcheck"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
-
-// kraftEvent is what a mapping with `decoded: true` sees of a line of Kafka's quorum. A key is left out if the line does
-// not show it. Servers are numbers, and -1 is none. spec/formal/kraft.md explains the keys to users.
-type kraftEvent struct {
-	Action  string        `json:"action"`
-	Server  int           `json:"server"`
-	Version int           `json:"version,omitempty"` // 3 or 4
-	Founder *int          `json:"founder,omitempty"` // the server again, if it starts in epoch 0 as a voter
-	From    *kraftState   `json:"from,omitempty"`
-	To      *kraftState   `json:"to,omitempty"`
-	Request *kraftRequest `json:"request,omitempty"`
-	Voters  []int         `json:"voters,omitempty"`
-}
-
-type kraftState struct {
-	Role     string `json:"role"`
-	Epoch    uint64 `json:"epoch"`
-	Leader   *int   `json:"leader,omitempty"`
-	VotedFor *int   `json:"votedFor,omitempty"`
-}
-
-type kraftRequest struct {
-	Candidate int    `json:"candidate"`
-	Epoch     uint64 `json:"epoch"`
-	LastEpoch uint64 `json:"lastEpoch"`
-	EndOffset uint64 `json:"endOffset"`
-	PreVote   bool   `json:"preVote"`
-}
 
 // kraftEvents turns the actions of one log into events.
 type kraftEvents struct {
@@ -126,16 +98,29 @@ func (k *kraftEvents) follow(g *spec.Group, id spec.ID, from, to *kraft.State) {
 
 // encode returns the event of an action as JSON, or nil if it has none.
 func (k *kraftEvents) encode(g *spec.Group, server spec.ID, a *kraft.Action) []byte {
-	nodes := kraftNodes{g}
-	e := kraftEvent{Server: nodes.number(server)}
+	e := k.event(g, server, a)
+	if e == nil {
+		return nil
+	}
+	line, err := json.Marshal(e)
+	if err != nil {
+		panic(err) // it has only numbers and strings
+	}
+	return line
+}
+
+// event returns nil if an action is no step of the module.
+func (k *kraftEvents) event(g *spec.Group, server spec.ID, a *kraft.Action) *kraftcheck.Event {
+	nodes := kraftcheck.Nodes{Group: g}
+	e := kraftcheck.Event{Server: nodes.Number(server)}
 	if a.Kind == kraft.VotersChanged {
 		k.static = a.Voters.Directories == spec.Fails
 	}
 	switch v := &a.Vote; {
 	case a.Kind == kraft.Transition:
 		k.follow(g, server, &a.From, &a.To)
-		e.Action, e.From, e.To = "Transition", nodes.state(&a.From), nodes.state(&a.To)
-		e.Version, e.Voters = majorVersion(a.To.Versions), nodes.numbers(a.To.Voters.Set)
+		e.Action, e.From, e.To = "Transition", shownState(nodes, &a.From), shownState(nodes, &a.To)
+		e.Version, e.Voters = majorVersion(a.To.Versions), nodes.Numbers(a.To.Voters.Set)
 		if a.From.Name == kraft.Null {
 			e.Action = "Start"
 		}
@@ -144,20 +129,17 @@ func (k *kraftEvents) encode(g *spec.Group, server spec.ID, a *kraft.Action) []b
 		}
 	case a.Kind == kraft.VoteDecided && v.Granted && v.Known:
 		e.Action = "Grant"
-		e.Request = &kraftRequest{nodes.number(v.Candidate.ID), v.Epoch, v.LastEpoch, v.LastEnd, v.Pre}
+		e.Request = &kraftcheck.Request{Candidate: nodes.Number(v.Candidate.ID), Epoch: v.Epoch, LastEpoch: v.LastEpoch, EndOffset: v.LastEnd, PreVote: v.Pre}
 	case a.Kind == kraft.LeadersHigh && a.HasEpoch:
 		e.Action = "FirstCommit"
 	case a.Kind == kraft.VotersChanged && a.HasOffset && a.Offset > k.server(server).lastVoters:
 		k.server(server).lastVoters = a.Offset
-		e.Action, e.Voters = "NewVoters", nodes.numbers(a.Voters.Set)
+		e.Action, e.Voters = "NewVoters", nodes.Numbers(a.Voters.Set)
 	default:
 		return nil
 	}
-	line, err := json.Marshal(e)
-	if err != nil {
-		panic(err) // it has only numbers and strings
-	}
-	return line
+	e.VotersOffset = k.server(server).lastVoters
+	return &e
 }
 
 // majorVersion returns 3 or 4, or 0 if both write such a line.
@@ -171,32 +153,15 @@ func majorVersion(v kraft.Versions) int {
 	return 0
 }
 
-// kraftNodes knows the node ids of a quorum's servers.
-type kraftNodes struct{ *spec.Group }
-
-func (n kraftNodes) number(id spec.ID) int {
-	if number, err := strconv.Atoi(n.NameOf(id)); err == nil {
-		return number
-	}
-	return -1
-}
-
-func (n kraftNodes) numbers(s spec.Set) (list []int) {
-	for _, id := range s.Members() {
-		list = append(list, n.number(id))
-	}
-	return list
-}
-
-func (n kraftNodes) state(s *kraft.State) *kraftState {
+func shownState(n kraftcheck.Nodes, s *kraft.State) *kraftcheck.State {
 	if s.Name == kraft.Unknown || s.Name == kraft.Null {
 		return nil
 	}
-	shown := &kraftState{Role: s.Name.String(), Epoch: s.Epoch}
+	shown := &kraftcheck.State{Role: s.Name.String(), Epoch: s.Epoch}
 	if s.Name == kraft.Voted { // since 3.9 that is Unattached with a vote
 		shown.Role = kraft.Unattached.String()
 	}
-	leader, vote := n.number(s.Leader), n.number(s.Vote.ID)
+	leader, vote := n.Number(s.Leader), n.Number(s.Vote.ID)
 	if s.HasLeader {
 		shown.Leader = &leader
 	}

@@ -21,13 +21,13 @@ const three = "{1, 2, 3}"
 // TestKRaftRecordingsRefine: the behaviour with which KRaft.tla explains a recording of real Kafka is one of Pull.tla.
 func TestKRaftRecordingsRefine(t *testing.T) {
 	if testing.Short() {
-		t.Skip("the search for a behaviour behind each recording is too slow for -short")
+		t.Skip("naming the step between each two states is too slow for -short")
 	}
 	taken := map[string]bool{}
 	for logs, founders := range map[string]string{
 		"3.9-static/trace.log": three, "3.9-majority-lost/trace.log": three, "3.9-truncation/nodes": three,
-		"3.9-to-4.4-upgrade/nodes/node?.log.gz": three, // the fetches of its broker allow too many states
-		"4.4-leader-killed/trace.log":           three, "4.4-leader-killed-trace/nodes": three, "4.4-leader-paused/nodes": three,
+		"3.9-to-4.4-upgrade/nodes":    three,
+		"4.4-leader-killed/trace.log": three, "4.4-leader-killed-trace/nodes": three, "4.4-leader-paused/nodes": three,
 		"4.4-membership/trace.log": three, "4.4-membership-nodes/nodes": three, "4.4-snapshots/trace.log": three,
 		"4.4-truncation-trace/trace.log": three, "4.4-unclean-election/nodes": "{1}",
 	} {

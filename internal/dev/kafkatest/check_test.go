@@ -66,6 +66,7 @@ var forms = []form{
 func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	compare(t, folder)
 	c.holdToTruth(t, folder)
+	c.holdToModule(t, folder, s)
 	if out, _ := exec.Command(c.binary, "check", filepath.Join(folder, "live")).CombinedOutput(); !bytes.HasPrefix(out, []byte("conforms: kraft://")) || bytes.Contains(out, []byte(" traces: ")) {
 		t.Errorf("want one report about the running quorum, got\n%s", out)
 	}
@@ -99,6 +100,17 @@ func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	if len(skipped) > 0 {
 		t.Logf("not checked, for there is no adapter: %s", strings.Join(skipped, " "))
 	}
+}
+
+// holdToModule demands that KRaft.tla allows the metadata logs, and the controllers' logs unless a node has got a new disk.
+func (c *checker) holdToModule(t *testing.T, folder string, s Scenario) {
+	const allowed = `allowed by KRaft\.tla`
+	if s.Forgets {
+		return
+	}
+	expectation{"check --spec kraft node*/__cluster_metadata-0", []int{0}, allowed}.test(t, c.binary, folder)
+	expectation{"check --spec kraft node*/dump.txt", []int{0, 4}, allowed}.test(t, c.binary, folder)
+	expectation{"check --spec kraft node*/server.log", []int{0, 4}, allowed + "|starts with an empty disk"}.test(t, c.binary, folder)
 }
 
 var aFinding = regexp.MustCompile(`(?m)^(violation|inconclusive|alarm) [A-Z]\d+ `)

@@ -303,7 +303,7 @@ var steps = map[string][]string{
 	"decode":   {"standing"},
 	"logname":  {},
 	"pipe":     {"decode"},
-	"userspec": {"decode"},
+	"userspec": {"decode", "kraftcheck"},
 	"roster":   {"logname", "decode"},
 	"find":     {"logname", "roster", "decode"},
 	"merge":    {"roster", "decode"},
