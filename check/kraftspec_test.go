@@ -16,7 +16,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
 // againstKRaft checks the log of a quorum against KRaft.tla itself.
@@ -119,7 +118,7 @@ func TestKRaftChangedRecordings(t *testing.T) {
 			proposed := Reader(strings.NewReader(log.String()), "log", withKRaft(t))
 			assert.True(t, proposed.Summary.Module.Unchecked)
 			if c.want == replay.Violation {
-				assert.Equal(t, []spec.Ref{r.Summary.Findings[0].Ref}, proposed.Summary.Module.Refused, "the search refuses the same line")
+				assert.Equal(t, r.Summary.Findings[0].Ref, proposed.Summary.Module.Refused, "the search refuses the same line")
 			} else {
 				assert.Empty(t, proposed.Summary.Module.Refused)
 			}

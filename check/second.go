@@ -63,8 +63,8 @@ func takeModule(s *replay.Summary, from *replay.Module) {
 		return
 	}
 	m.Allowed, m.Unchecked = m.Allowed+from.Allowed, m.Unchecked || from.Unchecked
-	for _, ref := range from.Refused {
-		m.Refused = append(m.Refused, ref|inSecond)
+	if m.Refused == 0 && from.Refused != 0 {
+		m.Refused = from.Refused | inSecond
 	}
 	if m.Stop.Ref == 0 && from.Stop.Ref != 0 {
 		m.Stop = spec.Doubt{Ref: from.Stop.Ref | inSecond, Why: from.Stop.Why}
