@@ -68,6 +68,9 @@ type Summary struct {
 	Hazards  []Hazard    // they change no verdict
 	Unproved assume.List `state:"-"` // what must be true, beside the rules, for the steps to be safe
 
+	// LeaderlessTerms is how many terms without a leader a recording ends with; 0 unless there are several.
+	LeaderlessTerms uint64 `state:"-"`
+
 	// Stalls are the waits that are open at the end of a recording, and TestResult is its last [spec.Call.TestResult]. Neither
 	// changes the verdict.
 	Stalls     []stall.Stall `state:"-"`

@@ -24,7 +24,7 @@ func (r *Report) passHeadline() string {
 		news = r.worstOfState()
 	}
 	if news != "" {
-		return joinClauses(news, outcome(r))
+		return joinClauses(news, outcome(r)) + r.howItEnds()
 	}
 	return outcome(r) + cmp.Or(r.howItEnds(), r.luck(), r.littleChecked(), r.ofModule())
 }

@@ -63,11 +63,18 @@ var stallOpenings = map[string]string{"failed": "; its test failed", "started": 
 // howItEnds returns the end of the headline, about the test and the stalls. It is usually empty.
 func (r *Report) howItEnds() string {
 	text, stalls := testClauses[r.Summary.TestResult], r.Summary.Stalls
-	if len(stalls) > 0 {
+	switch {
+	case len(stalls) == 0:
+	case stalls[0].Reason != "": // the run may have a leader at its end
+		text += "; it stalls in many terms: " + stalls[0].Reason
+	default:
 		text = cmp.Or(stallOpenings[r.Summary.TestResult], "; it ends") + " in a stall: " + fmt.Sprintf(stageClauses[stalls[0].Stage], stalls[0].Server)
 	}
 	if len(stalls) > 1 {
 		text += " (and " + prose.Plural(len(stalls)-1, "more stall") + ")"
+	}
+	if terms := r.Summary.LeaderlessTerms; terms > 0 {
+		text += "; its last " + prose.Plural(terms, "term") + " had no leader"
 	}
 	return text
 }

@@ -2,6 +2,7 @@ package recording_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -30,7 +32,7 @@ var (
 )
 
 // TestLaws writes legal and faulty runs in other ways, which it composes at random from those in rewrites_test.go. A recording that
-// shows the same must get the same verdict. One that shows less must not accuse a legal run.
+// shows the same must get the same verdict and stalls. One that shows less must not accuse a legal run.
 func TestLaws(t *testing.T) {
 	rounds := *lawRounds
 	if rounds == 0 {
@@ -46,7 +48,8 @@ func TestLaws(t *testing.T) {
 				ways := r.compose(showsLess)
 				folder := t.TempDir()
 				got := r.answer(t, folder)
-				if !assert.True(t, want.allows(got, showsLess), "round %d, %s: %v became %v\n%.600s", round, ways, want.verdicts, got.verdicts, got.text) {
+				if !assert.True(t, want.allows(got, showsLess), "round %d, %s: %v %v became %v %v\n%.600s",
+					round, ways, want.verdicts, want.stalls, got.verdicts, got.stalls, got.text) {
 					keep(t, folder, round)
 				}
 			}
@@ -89,7 +92,10 @@ func keep(t *testing.T, folder string, round int) {
 type answer struct {
 	verdicts []replay.Verdict // of each trace
 	broken   []string         // the rules of the violations, in their order
+	stalls   []string         // what each says, and how many terms without a leader end the run
 	text     string
+
+	repeatsCall bool
 }
 
 // allows reports whether another recording of the same run may get an answer.
@@ -99,8 +105,10 @@ func (a answer) allows(other answer, showsLess bool) bool {
 		return a.verdicts[0] != replay.Conforms || other.broken == nil
 	case a.broken != nil && !slices.Contains(other.broken, a.broken[0]):
 		return false
+	case other.repeatsCall: // waits then seem shorter
+		return slices.Equal(a.verdicts, other.verdicts) && len(other.stalls) <= len(a.stalls)
 	}
-	return slices.Equal(a.verdicts, other.verdicts)
+	return slices.Equal(a.verdicts, other.verdicts) && slices.Equal(a.stalls, other.stalls)
 }
 
 // run is a recording that is being rewritten.
@@ -154,10 +162,12 @@ func (r *run) answer(t *testing.T, folder string) (a answer) {
 		require.NoError(t, os.WriteFile(filepath.Join(folder, name), text, 0o600))
 	}
 	slices.Sort(paths)
+	a.repeatsCall = r.repeatsCall()
 	reports, err := check.All(t.Context(), check.Paths(paths), r.options)
 	require.NoError(t, err)
 	for _, report := range reports {
 		a.verdicts, a.text = append(a.verdicts, report.Summary.Verdict), a.text+describe(report)+"\n"
+		a.stalls = append(a.stalls, stallsOf(report.Summary)...)
 		for _, f := range report.Findings {
 			if !f.Open && !f.Rule.Quality() {
 				a.broken = append(a.broken, f.Rule.ID)
@@ -165,6 +175,28 @@ func (r *run) answer(t *testing.T, folder string) (a answer) {
 		}
 	}
 	return a
+}
+
+// repeatsCall reports whether two calls in a row are equal, even in their stamps. The reader takes the second for a copy.
+func (r *run) repeatsCall() bool {
+	for i, line := range r.lines[min(1, len(r.lines)):] {
+		hasStamp := cmp.Or(line["time"], line["@timestamp"], line["seq"]) != nil
+		if hasStamp && line["call"] != nil && reflect.DeepEqual(line, r.lines[i]) {
+			return true
+		}
+	}
+	return false
+}
+
+// stallsOf leaves out the reasons that rest on times, because the rewrites invent those. TestWastedTerms in package stall keeps them.
+func stallsOf(s *replay.Summary) (all []string) {
+	for _, stall := range s.Stalls {
+		if !strings.Contains(stall.Seen, " just ") {
+			all = append(all, stall.Seen)
+		}
+	}
+	slices.Sort(all)
+	return append(all, fmt.Sprint(s.LeaderlessTerms))
 }
 
 func (r *run) files() map[string][]byte {

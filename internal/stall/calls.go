@@ -2,36 +2,45 @@ package stall
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// call takes a request, a reply, or both.
-func (w *Watcher) call(g *spec.Group, a *spec.Action, c *spec.Call) {
-	request, reply := &c.Request, &c.Reply
-	if request.Type != spec.NoMessage {
-		w.hear(request.From, a.Ref)
-	}
+// exchange is a reply with its request, which is empty if it is not known.
+type exchange struct {
+	request, reply *spec.Message
+	line           spec.Ref
+	isLost         bool // the line says that the reply has not arrived
+}
+
+func (w *Watcher) request(v *View, request *spec.Message, a *spec.Action) {
+	w.hear(request.From, a.Ref)
 	switch request.Type {
 	case spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:
 		w.leaderSends(request, a.Entries)
+	case spec.RequestVoteRequest:
+		w.candidateAsks(v, request, a.Ref)
 	}
-	if reply.Type == spec.NoMessage {
-		return
-	}
+}
+
+func (w *Watcher) reply(v *View, e *exchange) {
+	reply, s := e.reply, &w.servers[e.reply.From]
 	w.answers++
-	w.lastAnswer = a.Ref
-	w.hear(reply.From, a.Ref)
+	w.lastAnswer = e.line
+	w.hear(reply.From, e.line)
 	mayAccept := reply.Success || reply.Has&spec.MsgSuccess == 0
 	if reply.Type == spec.AppendEntriesResponse && mayAccept {
-		w.servers[reply.From].end(Rejects, RepeatsSnapshot)
+		s.end(Rejects, RepeatsSnapshot)
 	}
-	term := request.Term
-	if request.Type == spec.NoMessage {
-		w.separateReplies, term = true, reply.Term
+	if reply.Type == spec.PreVoteResponse || reply.From == reply.To {
+		return
 	}
+	term := e.request.Term
+	if e.request.Type == spec.NoMessage {
+		term = reply.Term
+	}
+	s.answeredTerm = max(s.answeredTerm, term)
 	switch {
-	case reply.Type == spec.PreVoteResponse:
 	case reply.Type == spec.RequestVoteResponse:
-		w.reign.voterAnswers(term, reply, a.Ref)
-	case reply.To == w.reign.leader && reply.From != reply.To && term == w.reign.term && reply.Term <= term:
-		w.followerAnswers(g, c, a.Ref)
+		w.voterAnswers(v, e, term)
+	case reply.To == w.reign.leader && term == w.reign.term && reply.Term <= term:
+		w.followerAnswers(v, e)
 	}
 }
 
@@ -40,7 +49,6 @@ func lastIndexOf(request *spec.Message) int64 { return int64(request.LogIndex + 
 
 func (w *Watcher) leaderSends(request *spec.Message, entries []spec.Entry) {
 	w.elect(request.From, request.Term)
-	w.countsFromZero = w.countsFromZero || int64(request.LogIndex) < 0
 	follower, last := &w.servers[request.To], lastIndexOf(request)
 	if request.Type == spec.InstallSnapshotRequest {
 		follower.apply(last) // no line shows when it is installed
@@ -58,7 +66,7 @@ func (w *Watcher) leaderSends(request *spec.Message, entries []spec.Entry) {
 	if len(entries) > 0 {
 		lastTerm = entries[len(entries)-1].Term
 	}
-	w.reign.holds(last, lastTerm)
+	w.holds(last, lastTerm)
 	if request.Has&spec.MsgCommit != 0 {
 		w.sendsCommit = true
 		w.servers[request.From].commit(min(int64(request.Commit), w.reign.newest))
@@ -74,27 +82,40 @@ func (r *reign) voterAnswers(term uint64, reply *spec.Message, at spec.Ref) {
 }
 
 // followerAnswers takes a reply to the current leader.
-func (w *Watcher) followerAnswers(g *spec.Group, c *spec.Call, at spec.Ref) {
-	reply := &c.Reply
-	leader, follower := &w.servers[reply.To], &w.servers[reply.From]
+func (w *Watcher) followerAnswers(v *View, e *exchange) {
+	reply, follower := e.reply, &w.servers[e.reply.From]
 	w.reign.campaigns = wait{} // they are those of a minority
+	w.reign.isAnswered, w.reign.lastTermAtAnswer = true, w.lastTerm
 	switch {
 	case reply.Type == spec.InstallSnapshotResponse:
-		follower.waits[RepeatsSnapshot].extend(at)
-	case reply.Type == spec.HeartbeatResponse, reply.Has&spec.MsgSuccess == 0:
+		follower.waits[RepeatsSnapshot].extend(e.line)
+	case reply.Type == spec.HeartbeatResponse:
+		w.timeAnswer(v, e)
+	case reply.Has&spec.MsgSuccess == 0:
 	case reply.Success:
-		w.accept(g, c, at)
+		w.timeAnswer(v, e)
+		w.accept(v, e)
 	default:
-		follower.reject(int64(c.Request.LogIndex), at)
+		follower.reject(int64(e.request.LogIndex), e.line)
 	}
-	for _, s := range [...]*server{leader, follower} {
-		knowsCommit := s.showsCommit || w.sendsCommit
-		if knowsCommit && s.Committed < s.Committable {
-			s.waits[DoesNotCommit].extend(at)
+	for _, id := range [...]spec.ID{reply.To, reply.From} {
+		s := &w.servers[id]
+		progress := s.Progress
+		mustCommit, mustApply := w.backlog(v, id, &progress)
+		if mustCommit {
+			s.waits[DoesNotCommit].extend(e.line)
 		}
-		if applied, isShown := w.applied(s); isShown && applied < s.Committed {
-			s.waits[DoesNotApply].extend(at)
+		if mustApply {
+			s.waits[DoesNotApply].extend(e.line)
 		}
+	}
+}
+
+// timeAnswer notes when a follower has agreed with its leader, unless it has left that term while its reply was on the way.
+func (w *Watcher) timeAnswer(v *View, e *exchange) {
+	id := e.reply.From
+	if w.hasTimes && !e.isLost && w.lastState(v, id).CurrentTerm == w.reign.term {
+		w.servers[id].conduct.accepted.add(v.now(), e.line)
 	}
 }
 
@@ -111,47 +132,29 @@ func (s *server) reject(probe int64, at spec.Ref) {
 	s.Backtracks = s.sinceLower < s.probes/2
 }
 
-func (w *Watcher) accept(g *spec.Group, c *spec.Call, at spec.Ref) {
-	follower := &w.servers[c.Reply.From]
-	matched := lastIndexOf(&c.Request)
-	if c.Request.Type == spec.NoMessage {
-		matched = int64(c.Reply.Match)
-	}
-	if c.Request.Has&spec.MsgLogIndex == 0 && c.Reply.Has&spec.MsgMatch == 0 {
+func (w *Watcher) accept(v *View, e *exchange) {
+	follower := &w.servers[e.reply.From]
+	var matched int64
+	switch {
+	case e.request.Has&spec.MsgLogIndex != 0:
+		matched = lastIndexOf(e.request)
+	case e.reply.Has&spec.MsgMatch != 0:
+		matched = int64(e.reply.Match)
+	default:
 		return
 	}
-	follower.Committable = max(follower.Committable, min(int64(c.Request.Commit), matched))
-	if !follower.showsCommit {
+	committable := min(int64(e.request.Commit), matched)
+	if leader := w.lastState(v, e.reply.To); leader.Has&spec.HasCommit != 0 {
+		committable = min(committable, int64(leader.CommitIndex))
+	}
+	follower.Committable = max(follower.Committable, committable)
+	if follower.shows&spec.HasCommit == 0 {
 		follower.commit(follower.Committable)
 	}
 	if matched > follower.Matched {
-		follower.Matched = matched
 		follower.end(Lags)
-		w.countCopies(g)
+		w.matches(v.Group, follower, matched)
 	} else if follower.Matched < w.reign.newest {
-		follower.waits[Lags].extend(at)
-	}
-}
-
-// countCopies finds the highest entry of the leader's own term that a majority holds.
-func (w *Watcher) countCopies(g *spec.Group) {
-	leader := &w.servers[w.reign.leader]
-	if !leader.Leads || w.config == 0 || w.reign.ownFrom == 0 || g.Profile.SignedCommits {
-		return
-	}
-	for i := range w.servers {
-		index := min(w.servers[i].Matched, w.reign.newest)
-		if index <= leader.Committable || index < w.reign.ownFrom {
-			continue
-		}
-		holders := spec.SetOf(w.reign.leader)
-		for id := range w.servers {
-			if w.servers[id].Matched >= index {
-				holders.Add(spec.ID(id))
-			}
-		}
-		if g.ConfigOf(w.config).Quorum(holders) {
-			leader.Committable = index
-		}
+		follower.waits[Lags].extend(e.line)
 	}
 }

@@ -2,7 +2,7 @@
 // server that has fallen silent. A stall is no proof of a fault, because the run might have gone on.
 //
 // [Progress.Diagnose] names the stage. Its caller decides when a wait has been too long: the hunt by its clock, and a [Watcher]
-// by the answered calls of a recording.
+// by the answered calls of a recording. A Watcher also says why terms are wasted, if one reason recurs.
 package stall
 
 import "fmt"

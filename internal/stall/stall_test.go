@@ -47,14 +47,21 @@ type stall struct {
 	Message             string
 }
 
-func stallsOf(t *testing.T, trace string) []stall {
-	path := filepath.Join(t.TempDir(), "trace.ndjson")
-	require.NoError(t, os.WriteFile(path, []byte(trace), 0o644))
+func reportOn(t testing.TB, files ...string) []*report.Report {
+	folder := t.TempDir()
+	for i, text := range files {
+		require.NoError(t, os.WriteFile(filepath.Join(folder, fmt.Sprintf("s%d.ndjson", i)), []byte(text), 0o644))
+	}
 	o, err := check.NewOptions("", "", false)
 	require.NoError(t, err)
-	reports, err := check.Files([]string{path}, o)
+	reports, err := check.Files([]string{folder}, o)
 	require.NoError(t, err)
 	require.Zero(t, reports[0].Summary.Violations, report.Err(reports))
+	return reports
+}
+
+func stallsOf(t *testing.T, files ...string) []stall {
+	reports := reportOn(t, files...)
 	var text bytes.Buffer
 	require.NoError(t, report.JSON(&text, reports))
 	var document struct{ Traces []struct{ Stalls []stall } }

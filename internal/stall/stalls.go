@@ -10,21 +10,26 @@ import (
 // patience is how many rounds of answered calls a wait must outlast.
 const patience = 10
 
-// Stall is a wait that is still open at the end of a recording.
+// Stall is a wait that is still open at the end of a recording, or a reason for which it wastes many terms.
 type Stall struct {
 	Group, Server string
 	Stage         Stage
 	First, Last   spec.Ref
 	Seen          string // what the lines show, as a clause
 	Advice        string // whole sentences about its usual causes
+	Reason        string // why terms are wasted, as a short clause; empty for a wait
 }
 
-// Stalls returns the waits that are open now, at most one for each server and then one for the elections.
-func (w *Watcher) Stalls(g *spec.Group) (all []Stall) {
+// Stalls returns at most one stall for each server, and then one for the elections.
+func (w *Watcher) Stalls(v *View) (all []Stall) {
+	g := v.Group
 	for id := 1; id < len(w.servers); id++ {
-		if stall, ok := w.stallOf(g, spec.ID(id)); ok {
+		if stall, ok := w.stallOf(v, spec.ID(id)); ok {
 			all = append(all, stall)
 		}
+	}
+	if stall, ok := w.wastedTerms(g); ok {
+		return append(all, stall)
 	}
 	if r := &w.reign; r.campaigns.calls >= patience {
 		name := g.NameOf(r.candidate)
@@ -37,17 +42,23 @@ func (w *Watcher) Stalls(g *spec.Group) (all []Stall) {
 	return all
 }
 
-func (w *Watcher) stallOf(g *spec.Group, id spec.ID) (Stall, bool) {
+func (w *Watcher) stallOf(v *View, id spec.ID) (Stall, bool) {
+	g := v.Group
 	s := w.servers[id] // a copy
 	if s.heard == 0 || w.isRemoved(g, id) {
 		return Stall{}, false
 	}
 	s.waits[SendsNothing] = wait{s.heard, w.lastAnswer, w.answers - s.answersBefore}
 	s.Newest = w.reign.newest
-	applied, isShown := w.applied(&s)
-	s.Applied = applied
-	if !isShown || applied >= s.Committed {
+	mustCommit, mustApply := w.backlog(v, id, &s.Progress)
+	if !mustCommit {
+		s.end(DoesNotCommit)
+	}
+	if !mustApply {
 		s.end(DoesNotApply)
+	}
+	if w.hasLeadersLog(v, id) {
+		s.end(Lags)
 	}
 	if s.Newest > 0 && s.Committed >= s.Newest { // no entry waits for it, so those replies were late
 		s.end(Rejects, RepeatsSnapshot, Lags)
@@ -59,7 +70,13 @@ func (w *Watcher) stallOf(g *spec.Group, id spec.ID) (Stall, bool) {
 		}
 		s.Overdue[symptom] = s.waits[symptom].calls >= patience*round
 	}
+	for _, index := range [...]*int64{&s.Newest, &s.Offered, &s.Matched, &s.Committable, &s.Committed, &s.Applied, &s.Snapshot} {
+		*index = v.written(*index)
+	}
 	d, isStalled := s.Diagnose()
+	if d.Symptom == DoesNotApply && w.deliversNothing() { // its lastApplied may have risen all the same
+		d.Seen = fmt.Sprintf("has handed no entry to its service, although it has committed entry %d", s.Committed)
+	}
 	lasted, name := s.waits[d.Symptom], g.NameOf(id)
 	seen := fmt.Sprintf("server %s %s; ", name, d.Seen)
 	if leader := w.reign.leader; leader != spec.Nil && leader != id {
@@ -71,6 +88,13 @@ func (w *Watcher) stallOf(g *spec.Group, id spec.ID) (Stall, bool) {
 		Seen:   seen,
 		Advice: "Look at " + d.LookAt + "." + w.otherExplanation(d),
 	}, isStalled
+}
+
+// hasLeadersLog reports whether the last states of a server and of the leader end with the same entry.
+func (w *Watcher) hasLeadersLog(v *View, id spec.ID) bool {
+	own, leader := w.lastState(v, id), w.lastState(v, w.reign.leader)
+	isShown := own.Has&leader.Has&spec.HasLastIndex != 0
+	return isShown && own.LastIndex == leader.LastIndex && own.LastTerm == leader.LastTerm
 }
 
 func (w *Watcher) isRemoved(g *spec.Group, id spec.ID) bool {

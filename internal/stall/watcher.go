@@ -1,6 +1,10 @@
 package stall
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // Watcher follows the states and the calls of one group, in constant memory for each server. It needs every line, in order.
 // The zero value is ready, and may begin in the middle of a run.
@@ -14,9 +18,18 @@ type Watcher struct {
 
 	separateReplies bool // a reply has a line of its own, so it may never have arrived
 	sendsCommit     bool // requests show the commit index of their leader
-	countsFromZero  bool // the indexes of the calls are not those of the states
-	showsApplied    bool // each applied entry has a line
-	skipsApplied    bool // those lines leave out entries, such as no-ops
+	hasTimes        bool
+
+	// The lines of a service about the entries that it applies.
+	showsApplied       bool // each applied entry has a line
+	skipsApplied       bool // those lines leave out entries, such as no-ops
+	firstAppliedIsZero bool
+	mostApplied        int64 // by any server
+	possibleNoOps      int64 // how many leaders wrote an entry before any follower had answered them
+
+	firstTerm, lastTerm uint64 // of those that had a candidate
+	hasTransfers        bool   // of leadership
+	wasted              [numReasons]tally
 }
 
 // reign is the latest term that had a leader, and the elections since.
@@ -25,6 +38,12 @@ type reign struct {
 	term    uint64
 	newest  int64 // where its log ends
 	ownFrom int64 // the lowest index that is known to be of this term; 0 if there is none
+
+	replicated   int64 // the highest index that a majority holds
+	copiesNeeded int   // at least so many followers must pass that index before it can rise
+
+	isAnswered       bool   // by any follower
+	lastTermAtAnswer uint64 // the highest term of a candidate at the latest such answer
 
 	campaigns    wait // counts the later terms in which a vote request was answered
 	campaignTerm uint64
@@ -39,9 +58,14 @@ type server struct {
 	heard         spec.Ref // its last sign of life; 0 if it had none, or has crashed
 	answersBefore int      // the clock at that line
 
-	// What its states show.
-	showsCommit, showsLastApplied bool
-	lastIndex, lastApplied        int64
+	shows   spec.StateFields // what its states have had since its last start
+	stateAt spec.Ref         // the last of them
+
+	conduct      conduct
+	request      voteRequest // the last one that it was sent before it entered its term
+	nextRequest  voteRequest // the last one of a later term than its own
+	campaignTerm uint64      // the last one in which it was a candidate
+	answeredTerm uint64      // the highest term in which it has answered any request
 
 	// The requests of the current leader that it has rejected in a row.
 	probes      int
@@ -84,32 +108,69 @@ func (s *server) apply(index int64) {
 	}
 }
 
-// See takes an action that shows a state, or has a [spec.Call].
-func (w *Watcher) See(g *spec.Group, a *spec.Action) {
-	for len(w.servers) <= g.Servers() {
-		w.servers = append(w.servers, server{})
+// SeeState takes an action that shows a state, before the machine does.
+func (w *Watcher) SeeState(v *View, a *spec.Action) {
+	w.begin(v.Group, a)
+	if a.Kind == spec.Restart {
+		w.restart(a)
 	}
-	if w.config == 0 {
-		w.config = a.Before.Config
+	s, state := &w.servers[a.Server], &a.After
+	if mayHaveCalls := v.Group.Recording.HasCalls || w.reign.term == 0; mayHaveCalls {
+		w.compareStates(v, a)
 	}
-	s := &w.servers[a.Server]
-	switch call, _ := a.Own.(*spec.Call); {
-	case call == nil:
-		w.state(a)
+	s.shows |= state.Has
+	s.stateAt = a.Ref
+	w.hear(a.Server, a.Ref)
+	if state.Role == spec.Candidate {
+		w.campaigns(a.Server, state.CurrentTerm)
+	}
+	if state.Role == spec.Leader {
+		w.elect(a.Server, state.CurrentTerm)
+	} else if s.Leads && state.Role != spec.UnknownRole {
+		s.Leads, s.Committable = false, 0
+		s.end(DoesNotCommit)
+	}
+	s.apply(int64(state.SnapshotIndex))
+	if s.Leads {
+		w.holds(int64(state.LastIndex), state.LastTerm)
+	}
+	w.configure(a)
+}
+
+// SeeCall takes an action that has a call. request and reply are its messages, as the checker has paired and numbered them.
+func (w *Watcher) SeeCall(v *View, a *spec.Action, call *spec.Call, request, reply *spec.Message) {
+	w.begin(v.Group, a)
+	switch {
 	case call.Restart:
 		w.restart(a)
 	case call.Crash != "":
-		*s = server{}
+		w.servers[a.Server] = server{}
 	case call.Applies:
-		w.showsApplied = true
-		w.skipsApplied = w.skipsApplied || int64(a.Index) > s.Applied+1
-		s.apply(int64(a.Index))
-		s.end(DoesNotApply) // after a restart, it applies old entries again
+		w.applies(a)
 	case !call.ArrivesLate:
-		w.call(g, a, call)
+		if call.Request.Type != spec.NoMessage {
+			w.request(v, request, a)
+		}
+		if reply.Type != spec.NoMessage {
+			w.separateReplies = w.separateReplies || call.Request.Type == spec.NoMessage
+			w.reply(v, &exchange{request, reply, a.Ref, call.Undelivered})
+		}
 	}
-	if a.After.Has&spec.HasConfig != 0 && a.Server == w.reign.leader {
-		w.config = a.After.Config
+	w.configure(a)
+}
+
+func (w *Watcher) begin(g *spec.Group, a *spec.Action) {
+	for len(w.servers) <= max(g.Servers(), int(a.After.VotedFor)) {
+		w.servers = append(w.servers, server{})
+	}
+	w.config = cmp.Or(w.config, a.Before.Config, g.Voters)
+}
+
+// configure follows the configuration of the leader.
+func (w *Watcher) configure(a *spec.Action) {
+	isNew := a.After.Has&spec.HasConfig != 0 && a.After.Config != w.config
+	if isNew && a.Server == w.reign.leader {
+		w.config, w.reign.copiesNeeded = a.After.Config, 0
 	}
 }
 
@@ -120,44 +181,25 @@ func (w *Watcher) hear(id spec.ID, at spec.Ref) {
 // restart keeps the applied index, because a snapshot may restore it without a line.
 func (w *Watcher) restart(a *spec.Action) {
 	s := &w.servers[a.Server]
-	*s = server{Progress: Progress{Applied: s.Applied, Offered: s.Offered, Matched: s.Matched}}
+	*s = server{Progress: Progress{Applied: s.Applied, Offered: s.Offered, Matched: s.Matched}, campaignTerm: s.campaignTerm}
 	w.hear(a.Server, a.Ref)
 }
 
-func (w *Watcher) state(a *spec.Action) {
-	if a.Kind == spec.Restart {
-		w.restart(a)
-	}
-	s, state := &w.servers[a.Server], &a.After
-	w.hear(a.Server, a.Ref)
-	if state.Role == spec.Leader {
-		w.elect(a.Server, state.CurrentTerm)
-	} else if s.Leads && state.Role != spec.UnknownRole {
-		s.Leads, s.Committable = false, 0
+// compareStates ends the waits in which a state shows progress.
+func (w *Watcher) compareStates(v *View, a *spec.Action) {
+	s, old, state := &w.servers[a.Server], w.lastState(v, a.Server), &a.After
+	if state.CommitIndex > old.CommitIndex {
 		s.end(DoesNotCommit)
 	}
-	if w.countsFromZero {
-		return
+	if state.Has&spec.HasApplied != 0 && state.AppliedIndex != old.AppliedIndex {
+		s.end(DoesNotApply)
 	}
-	s.showsCommit = s.showsCommit || state.Has&spec.HasCommit != 0
-	s.commit(int64(state.CommitIndex))
-	s.apply(int64(state.SnapshotIndex))
-	if state.Has&spec.HasApplied != 0 {
-		if int64(state.AppliedIndex) != s.lastApplied {
-			s.end(DoesNotApply)
-		}
-		s.showsLastApplied, s.lastApplied = true, int64(state.AppliedIndex)
-	}
-	if state.Has&spec.HasLastIndex == 0 {
-		return
-	}
-	last := int64(state.LastIndex)
-	if s.Leads {
-		w.reign.holds(last, state.LastTerm)
-	} else if last != s.lastIndex && state.LastTerm == w.reign.term { // it has accepted entries, even if its reply is lost
+	if state.LastIndex != old.LastIndex && state.LastTerm == w.reign.term { // it has accepted entries, even if its reply is lost
 		s.end(Rejects, RepeatsSnapshot, Lags)
 	}
-	s.lastIndex = last
+	if state.Has&spec.HasRole != 0 {
+		w.followTerm(v, a, &old)
+	}
 }
 
 // elect begins a reign, unless its term is old. Rejections outlast it, since a follower that rejects often causes elections.
@@ -165,6 +207,8 @@ func (w *Watcher) elect(leader spec.ID, term uint64) {
 	if term <= w.reign.term {
 		return
 	}
+	w.wasted[refusesVote].retract(term)
+	w.wasted[ignoresRequest].retract(term)
 	w.reign = reign{leader: leader, term: term, campaignTerm: term}
 	for id := range w.servers {
 		s := &w.servers[id]
@@ -174,20 +218,4 @@ func (w *Watcher) elect(leader spec.ID, term uint64) {
 	}
 	w.servers[leader].Leads = true
 	w.servers[leader].end(Rejects, RepeatsSnapshot)
-}
-
-// holds notes an entry of the leader's log.
-func (r *reign) holds(index int64, term uint64) {
-	r.newest = max(r.newest, index)
-	if term == r.term && (r.ownFrom == 0 || index < r.ownFrom) {
-		r.ownFrom = index
-	}
-}
-
-// applied returns how far a server has applied the log, or false if the recording does not show that.
-func (w *Watcher) applied(s *server) (index int64, isShown bool) {
-	if w.showsApplied && !w.skipsApplied {
-		return s.Applied, true
-	}
-	return max(s.lastApplied, s.Applied), s.showsLastApplied
 }

@@ -45,7 +45,7 @@ func judge(path string, log func(...any)) (short bool, err error) {
 	short = err != nil && understood && len(r.Findings) == 0
 	if err == nil || short { // otherwise the error has them
 		for _, s := range r.Summary.Stalls {
-			log(fmt.Sprintf("the run ends in a stall: %s (line %d to line %d). %s", s.Seen, r.Place(s.First).Line, r.Place(s.Last).Line, s.Advice))
+			log(fmt.Sprintf("the run has a stall: %s (line %d to line %d). %s", s.Seen, r.Place(s.First).Line, r.Place(s.Last).Line, s.Advice))
 		}
 	}
 	if short {

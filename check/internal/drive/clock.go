@@ -3,6 +3,7 @@ package drive
 import (
 	"time"
 
+	"github.com/tracecheck/tracecheck/adapters/recording"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -37,6 +38,14 @@ func (c *clock) ofLine() int64 {
 		stamp = stamp.InYear(c.year)
 	}
 	return stamp.Time
+}
+
+// recorded returns the time that a recorder has given the line, or 0.
+func (c *clock) recorded() float64 {
+	if c.line == nil {
+		return 0
+	}
+	return recording.TimeOf(c.line.Data)
 }
 
 // yearIn returns the first year that some lines show, or 0. In a journal, some lines have only its time, which has none.

@@ -120,6 +120,7 @@ func (s *State) lines() decode.Decoder {
 // restore puts what was saved into a new driver.
 func (d *Driver) restore(s *State, o Options) {
 	s.Checker.Watch, s.Checker.RestsOn = d.Checker.Watch, d.Checker.RestsOn
+	s.Checker.Time = d.Checker.Time
 	d.Checker, d.Report, d.Bytes, d.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
 	d.repeats = s.repeats
 	if o.Version != "" {

@@ -121,6 +121,11 @@ var Steps = []freeze.Step{
 
 	// No advice depends on who has led a partition last.
 	freeze.Drop("spec/metadata.offline", "lastLeader"),
+
+	// The diagnosis of stalls takes the states and the numbering from the checker.
+	{Type: "internal/stall.Watcher", Do: renumberStalls},
+	{Type: "internal/stall.server", Do: joinShownFields},
+	freeze.Drop("internal/stall.server", "lastIndex", "lastApplied"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.

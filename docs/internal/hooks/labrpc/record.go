@@ -206,7 +206,7 @@ func (m *Mutex) Watch(peers []*ClientEnd, state func() State) {
 		defer recording.Unlock()
 		if string(line) != last && !in.killed {
 			last = string(line)
-			write(in.trace, json.RawMessage(line))
+			write(in.trace, values)
 		}
 	}
 	m.record()
@@ -300,7 +300,15 @@ func (m *Mutex) awaitState() {
 	}
 }
 
-func write(to *trace, line interface{}) { must(json.NewEncoder(to).Encode(line)) }
+// write adds the time, which shows whether an election timer has fired too early. It is monotonic, since the lines are in order.
+func write(to *trace, line object) {
+	if line["tracecheck"] == nil {
+		line["time"] = recordingBegan.UnixNano() + int64(time.Since(recordingBegan))
+	}
+	must(json.NewEncoder(to).Encode(line))
+}
+
+var recordingBegan = time.Now()
 
 func must(err error) {
 	if err != nil {

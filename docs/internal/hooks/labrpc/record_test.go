@@ -115,7 +115,7 @@ func TestAReplyWaitsForTheStateOfItsSender(t *testing.T) {
 	require.True(t, l.servers[0].campaign(0, 1))
 	text, err := os.ReadFile(traces[t].Name())
 	require.NoError(t, err)
-	assert.Regexp(t, `"server":1,"term":1,"votedFor":0}\n.*"VoteGranted":true`, string(text))
+	assert.Regexp(t, `"server":1,"term":1,"time":\d+,"votedFor":0}\n.*"VoteGranted":true.*"time":\d+`, string(text))
 }
 
 // summary returns the report on the folder, whose verdict must be a pass.
