@@ -138,6 +138,7 @@ func (c *Checker) Finish() *Summary {
 		if s.Doubt.Ref == 0 {
 			s.Doubt.Ref, s.Doubt.Why = doubt.Ref, doubt.Why
 		}
+		s.Doubt.HasOpenSets = s.Doubt.HasOpenSets || doubt.HasOpenSets
 		for _, name := range doubt.Unfinished {
 			if !slices.Contains(s.Doubt.Unfinished, name) {
 				s.Doubt.Unfinished = append(s.Doubt.Unfinished, name)
@@ -203,7 +204,7 @@ func (s *Summary) noteOmissions(mixed bool) {
 	if names := s.Doubt.Unfinished; len(names) > 0 {
 		s.Left.Add(assume.Undecided, "not checked to the end: "+strings.Join(names, ", "))
 	}
-	if names := s.Doubt.Undecided; len(names) > 0 {
+	if names := s.Doubt.Undecided; len(names) > 0 && !s.Doubt.HasOpenSets {
 		s.Left.Add(assume.Undecided, "not evaluated after every step: "+strings.Join(names, ", "))
 	}
 	if s.Module != nil && s.Module.Unchecked {

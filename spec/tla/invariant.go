@@ -110,6 +110,16 @@ func (c *Checker) afterStep(i *invariant) (t value.Truth) {
 // AllTrue reports whether the last call of [Checker.Broken] has found every invariant true.
 func (c *Checker) AllTrue() bool { return c.allTrue }
 
+// HasOpenSets reports whether a constant is a set that may have more members than are known.
+func (c *Checker) HasOpenSets() bool {
+	for _, v := range c.options.Constants {
+		if v.Kind() == value.KindSet && value.Card(v).IsUnknown() {
+			return true
+		}
+	}
+	return false
+}
+
 // Undecided returns the invariants whose value was unknown after some step, without those that were dropped.
 func (c *Checker) Undecided() (names []string) {
 	for _, i := range c.invariants {
