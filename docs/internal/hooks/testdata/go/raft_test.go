@@ -33,6 +33,7 @@ func (r role) String() string { return [...]string{"Follower", "Candidate", "Lea
 func TestFaults(t *testing.T) {
 	hook := NewHook("faults.ndjson", "a", "b", "c")
 	hook.State("a", object{"role": candidate, "term": 1, "votedFor": "a"})
+	hook.State("c", object{"role": candidate, "term": 1, "votedFor": "c"})
 	hook.State("b", object{"role": follower, "term": 1, "votedFor": "a"})
 	hook.Call("a", "c", message{Term: 1})(nil)
 	hook.Call("a", "b", message{Term: 1})(vote{1, true})

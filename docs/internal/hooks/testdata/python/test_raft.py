@@ -34,6 +34,7 @@ class RaftTest(unittest.TestCase):
     def test_faults(self) -> None:
         hook = Hook("faults.ndjson", ["a", "b", "c"])
         hook.state("a", role=Role.Candidate, term=1, votedFor="a")
+        hook.state("c", role=Role.Candidate, term=1, votedFor="c")
         hook.state("b", role=Role.Follower, term=1, votedFor="a")
         hook.call("a", "c", Ask(1))(None)
         hook.call("a", "b", Ask(1))(Vote(1))

@@ -8,6 +8,7 @@ test("faults", () => {
   const hook = new Hook("faults.ndjson", ["a", "b", "c"]);
   const ask = { term: 1, lastLogIndex: 0, lastLogTerm: 0 };
   hook.state("a", { role: "candidate", term: 1, votedFor: "a" });
+  hook.state("c", { role: "candidate", term: 1, votedFor: "c" });
   hook.state("b", { role: "follower", term: 1, votedFor: "a" });
   hook.call("a", "c", "RequestVote", ask)(null);
   hook.call("a", "b", "RequestVote", ask)({ term: 1, voteGranted: true });

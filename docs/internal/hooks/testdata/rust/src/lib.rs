@@ -34,6 +34,7 @@ mod tests {
         let ask = Ask { term: 1, last_log_index: 0, last_log_term: 0 };
         let vote = Vote { term: 1, vote_granted: true };
         hook.state("a", json!({"role": Role::Candidate(1), "term": 1, "votedFor": "a"}));
+        hook.state("c", json!({"role": Role::Candidate(1), "term": 1, "votedFor": "c"}));
         hook.state("b", json!({"role": Role::Follower, "term": 1, "votedFor": "a"}));
         hook.returned(message("a", "c", &ask), None::<Vote>);
         hook.returned(message("a", "b", &ask), &vote);

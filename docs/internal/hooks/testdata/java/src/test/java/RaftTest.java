@@ -17,6 +17,7 @@ public class RaftTest {
     public void faults() throws Exception {
         var hook = new Hook("faults.ndjson", List.of("a", "b", "c"));
         hook.state("a", "role", Role.Candidate, "term", 1, "votedFor", "a");
+        hook.state("c", "role", Role.Candidate, "term", 1, "votedFor", "c");
         hook.state("b", "role", Role.Follower, "term", 1, "votedFor", "a");
         hook.call("a", "c", new Ask(1, 0, 0)).accept(null);
         hook.call("a", "b", new Ask(1, 0, 0)).accept(new Vote(1, true));
