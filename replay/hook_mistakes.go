@@ -51,9 +51,19 @@ func (t *trial) blameHook(f *Finding, a *spec.Action) {
 	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
 		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
 	}
-	t.skipsSteps = t.skipsSteps || f.strength == ifComplete && skipsCandidacy(f.Rule, a)
+	// A missing state explains neither of these, since the line contradicts itself.
+	showsVote, hasOwnVote := a.After.Has&spec.HasVote != 0, a.After.VotedFor == a.Server
+	isAppointed := a.Kind == spec.BecomeLeader && showsVote && !hasOwnVote
+	campaignsAsFollower := f.Rule == spec.GrantAnswersRequest && hasOwnVote
+	if f.strength == ifComplete && !isAppointed && !campaignsAsFollower {
+		t.skipsSteps = t.skipsSteps || skipsCandidacy(f.Rule, a)
+	}
 	switch {
+	case isAppointed && f.Rule != spec.ElectionQuorum && !f.Rule.Invariant():
+		causes = append(causes, "if the test or another server appoints this leader, that is no election of Raft, so do not record that test")
 	case f.strength != ifComplete:
+	case campaignsAsFollower:
+		causes = append(causes, `if the library has no role for a server that asks for votes, record it as "candidate"`)
 	case t.skipsSteps:
 		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
 	case f.Rule == spec.FollowerCommitTold:

@@ -88,6 +88,9 @@ func (m *Machine) claimVote(s *server, c *State) {
 	if b := m.breaks(rule, s, truth); b != nil {
 		was, _ := s.vote.one()
 		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term", m.Name(s.id), m.Name(candidate), term, m.Name(was))
+		if was == s.id && s.vote.By.Ref == m.ref { // only this step implies that vote
+			b.Message = sprintf("server %s shows votedFor %s in term %d; as %s it must have voted for itself", m.Name(s.id), m.Name(candidate), term, s.role)
+		}
 		if rule == RestartKeepsVote {
 			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
 				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
