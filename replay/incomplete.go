@@ -62,6 +62,9 @@ func (t *trial) guessesOfStates(r *spec.Rule) assume.List {
 		name := t.group.NameOf(t.beginning.late)
 		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of server "+name,
 			"the states of "+name+` begin late; record them from its first start, and append after a restart, or else leave out "wholeRun"`)
+	case r == spec.CommitQuorum && t.beginning.mayBeUnderWay && t.beginning.firstCampaign == 0: // only calls show its leader
+		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of the run",
+			`the recording begins after the election; record from the first start, or else leave out "wholeRun"`)
 	}
 	return nil
 }
