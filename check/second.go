@@ -66,9 +66,9 @@ func takeModule(s *replay.Summary, from *replay.Module) {
 	if m.Refused == 0 && from.Refused != 0 {
 		m.Refused = from.Refused | inSecond
 	}
-	if m.Stop.Ref == 0 && from.Stop.Ref != 0 {
-		m.Stop = spec.Doubt{Ref: from.Stop.Ref | inSecond, Why: from.Stop.Why}
-		s.Doubt = m.Stop
+	if m.Stop == 0 && from.Stop != 0 {
+		m.Stop, m.WhyStop = from.Stop|inSecond, from.WhyStop
+		s.Doubt = spec.Doubt{Ref: m.Stop, Why: m.WhyStop}
 	}
 }
 

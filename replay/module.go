@@ -123,7 +123,7 @@ func (c *Checker) noteModule(s *Summary, live []*trial) {
 	case c.options.Module:
 		s.Module, m.Name = m, cmp.Or(m.Name, module.Name)
 		if s.Doubt.Ref == 0 {
-			s.Doubt.Ref, s.Doubt.Why = m.Stop.Ref, m.Stop.Why
+			s.Doubt.Ref, s.Doubt.Why = m.Stop, m.WhyStop
 		}
 		for _, t := range live {
 			if t.core.Follower != nil {
@@ -132,7 +132,8 @@ func (c *Checker) noteModule(s *Summary, live []*trial) {
 		}
 	case c.opinion != nil:
 		m = &c.opinion.Module
-		s.Module, s.Doubt, m.Stop = m, c.opinion.Doubt, c.opinion.Doubt
+		s.Module, s.Doubt = m, c.opinion.Doubt
+		m.Stop, m.WhyStop = s.Doubt.Ref, s.Doubt.Why
 		if m.Allowed > 0 {
 			s.Notes = append(s.Notes, Note{Topic: "module", Text: c.opinion.Inferred})
 		}
@@ -150,8 +151,8 @@ func sumModules(s *Summary, live []*trial) *Module {
 	var names []string
 	note := func(name string, steps uint64, stop spec.Doubt) {
 		names, m.Allowed = append(names, name), m.Allowed+steps
-		if stop.Ref != 0 && (m.Stop.Ref == 0 || stop.Ref < m.Stop.Ref) {
-			m.Stop = stop
+		if stop.Ref != 0 && (m.Stop == 0 || stop.Ref < m.Stop) {
+			m.Stop, m.WhyStop = stop.Ref, stop.Why
 		}
 	}
 	for _, t := range live {
@@ -175,7 +176,8 @@ type Module struct {
 	Allowed   uint64 // how many steps it allows before the first that it refuses, or cannot follow
 	Unchecked bool   // there are steps that it has neither allowed nor assumed
 
-	Refused spec.Ref   // the first step that it refuses; 0 if there is none
-	Stop    spec.Doubt // the first step that it cannot follow, and why; zero if there is none
-	Outside spec.Ref   // the first step that was assumed outside the core, and so is not allowed; 0 if there is none
+	Refused spec.Ref // the first step that it refuses; 0 if there is none
+	Stop    spec.Ref // the first step that it cannot follow; 0 if there is none
+	WhyStop string
+	Outside spec.Ref // the first step that was assumed outside the core, and so is not allowed; 0 if there is none
 }

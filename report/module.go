@@ -27,7 +27,7 @@ func outcomeOf(m *replay.Module) (moduleOutcome, spec.Ref) {
 	case m.Refused != 0:
 		return moduleRefuses, m.Refused
 	case m.Unchecked, m.Outside != 0:
-		return moduleStops, cmp.Or(m.Stop.Ref, m.Outside)
+		return moduleStops, cmp.Or(m.Stop, m.Outside)
 	}
 	return moduleAllows, 0
 }
@@ -95,8 +95,8 @@ func (r *Report) opinionOn(m *replay.Module, violation spec.Ref) string {
 		return "first refuses " + line(at) + ", not " + line(violation) + more
 	case outcome == moduleRefuses:
 		return "refuses " + line(at) + ", which changes no verdict" + more
-	case m.Stop.Ref != 0:
-		why, _, _ := strings.Cut(m.Stop.Why, ";") // without its advice
+	case m.Stop != 0:
+		why, _, _ := strings.Cut(m.WhyStop, ";") // without its advice
 		return "stops at " + line(at) + ": " + why + more
 	case m.Unchecked:
 		return "has judged only " + prose.Plural(m.Allowed, "step") + more
