@@ -44,7 +44,7 @@ func TestSamples(t *testing.T) {
 			text, _, _ := strings.Cut(string(want), "\n\nwith -v:")
 			const folded = "-v shows each in full"
 			abridged := regexp.MustCompile(folded + "|more like the one")
-			text = regexp.MustCompile(`(?m)^  also +(violation|inconclusive) .*(\n {10}.*)*`).ReplaceAllString(text, folded)
+			text = regexp.MustCompile(`(?m)^.* \(the same step\)$`).ReplaceAllString(text, folded)
 			if !abridged.MatchString(text) {
 				require.EqualError(t, report.Err(), text)
 				return

@@ -48,7 +48,7 @@ func (r *Report) faults(findings []*Finding, o TextOptions) (all []fault) {
 		}
 	}
 	index := make(map[subject]int)
-	joinsSteps := r.isOfTest() && !o.Verbose // the scripts of operators look for the first line of each finding
+	joinsSteps := r.isOfTest() && !o.Verbose
 	for _, f := range findings {
 		if n := len(all); joinsSteps && endsInNewRule(all) && f.followsFrom(all[n-1].proof) {
 			all[n-1].sameStep = append(all[n-1].sameStep, f)
@@ -125,9 +125,6 @@ func (f *Finding) answeredBy() string {
 
 // alsoRows returns a row for each other kind of evidence that agrees with the proof. Databases get one for each of their parts.
 func (x fault) alsoRows() (rows []string) {
-	for _, f := range x.sameStep {
-		rows = append(rows, f.class()+" "+f.Rule.ID+" "+f.Rule.Name+": "+f.labelled(f.Message))
-	}
 	told := map[evidenceKind]bool{x.proof.evidenceKind(): true}
 	for _, f := range x.agreeing {
 		kind, text := f.evidenceKind(), f.labelled(f.Message)

@@ -98,17 +98,24 @@ func (x fault) text(out io.Writer, o TextOptions) error {
 	case f.After:
 		w.field("note", o.Width, "after an earlier violation of this server, so this may be its consequence")
 	}
+	for _, other := range x.sameStep { // scripts look for the first word of each finding, so that line stays
+		w.firstLine(other, o, " (the same step)")
+	}
 	w.printf("\n")
 	return w.err
 }
 
-// title writes what is wrong, and where.
-func (w *writer) title(f *Finding, o TextOptions) {
+func (w *writer) firstLine(f *Finding, o TextOptions, remark string) {
 	kind, shade := f.class(), color.FgYellow
 	if kind == violation || kind == alarm {
 		shade = color.FgRed
 	}
-	w.printf("%s %s\n", o.paint(shade, kind+" "+f.Rule.ID+" "+f.Rule.Name+":"), f.labelled(f.Message))
+	w.printf("%s %s%s\n", o.paint(shade, kind+" "+f.Rule.ID+" "+f.Rule.Name+":"), f.labelled(f.Message), remark)
+}
+
+// title writes what is wrong, and where.
+func (w *writer) title(f *Finding, o TextOptions) {
+	w.firstLine(f, o, "")
 	w.printf("   --> %s\n", f.Pos)
 }
 

@@ -203,7 +203,7 @@ func TestClusterReport(t *testing.T) {
 
 // brokenRules are the rules that a report finds broken, for certain or not, each once.
 func brokenRules(text string) (rules []string) {
-	for _, m := range regexp.MustCompile(`(?m)^(?:  also +)?(?:violation|inconclusive) ([A-Z]\d\d) `).FindAllStringSubmatch(text, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^(?:violation|inconclusive) ([A-Z]\d\d) `).FindAllStringSubmatch(text, -1) {
 		rules = append(rules, m[1])
 	}
 	slices.Sort(rules)
