@@ -46,6 +46,10 @@ var recordedHealths = []struct {
 	{"testdata/alone/etcd-survivor.log.gz", "", health.Down, "no majority"},
 	// The leader of etcd stood still for three seconds, and then followed the writer of this log.
 	{"testdata/alone/etcd-successor.log.gz", "", health.Unknown, "etcd-3 leads"},
+	// The peer that this log has missed votes for its writer afterwards.
+	{"../samples/nuraft/recorded-quorum-back/trace/node3.log.gz", "", health.Unknown, "server 3 leads"},
+	// The complaints stop 19 seconds before this log ends, and the log of that peer is not given.
+	{"testdata/present/late-start/node2.log.gz", "", health.Unknown, "could not be reached"},
 	// SeaweedFS logs only the errors of hashicorp/raft. Its third server started ten seconds late.
 	{"testdata/present/late-start", "", health.Unknown, "--node NAME=FILE"},
 	// Its leader was killed, and the next one complains to the end.

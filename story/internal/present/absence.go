@@ -115,6 +115,9 @@ func (c *Cluster) backAt(l *link) record.Place {
 		return s.lastLine()
 	}
 	at := record.Later(record.Later(l.Answered, s.Started()), l.writerRejoined())
+	if !c.isLogGiven(s) { // no line could show its start, so its answer in an election must do
+		at = record.Later(at, l.voted)
+	}
 	lacksThisLeader := slices.ContainsFunc(c.leads, func(led *lead) bool {
 		return led.leader == l.from && record.Between(led.Elected, s.LastAlone) > limit.Settling
 	})
@@ -175,7 +178,7 @@ func (c *Cluster) goesOn(l *link) bool {
 		return c.age(missed.Last) <= limit.Probing || hasLogEnded && mayNotRepeat
 	}
 	patience := limit.Settling
-	if isSilent {
+	if isSilent && c.isLogGiven(s) {
 		patience = limit.Backoff // a leader waits longer each time, and the logs may have been copied one after the other
 	}
 	return c.age(missed.Last) <= max(patience, min(intervalsMissed*missed.Interval(), limit.Probing), 3*missed.Interval()/2)

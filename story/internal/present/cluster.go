@@ -174,7 +174,8 @@ func (c *Cluster) isLogGiven(s *server) bool {
 		return true
 	}
 	withoutLog := c.where(func(member *server) bool { return member.log == nil && !member.isRemoved() })
-	return len(c.emptyLogs())+len(c.where((*server).isNameless)) >= len(withoutLog) // so one of those logs is its own
+	nameless := c.where(func(writer *server) bool { return writer.mayBe(s) })
+	return len(c.emptyLogs())+len(nameless) >= len(withoutLog) // so one of those logs is its own
 }
 
 // age returns how long ago a line was written. A live check's clock runs on after the last line.

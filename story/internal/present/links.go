@@ -14,6 +14,7 @@ type link struct {
 	record.Link
 	from, to *server
 	peer     string
+	voted    record.Place // the peer last answered a request for its vote
 }
 
 // readLinks files what a server says about its peers. Among several logs, a name that no line explains may be that of a client.
@@ -29,6 +30,9 @@ func (c *Cluster) readLinks(s *server) {
 			s.own = append(s.own, l)
 		}
 		l.Join(s.Links[peer])
+		if s.log != nil {
+			l.voted = record.Later(l.voted, s.log.Answers[peer])
+		}
 		if w.Knows(peer) || !c.hasSeveralLogs() {
 			l.to = c.server(l.peer)
 		}
