@@ -23,8 +23,8 @@ func Example_bug() {
 		return state
 	})
 	// Output:
-	// event 19: P01 server 2 restarted with votedFor none in term 2; it had voted for 1 in that term, and 1 has seen it
 	// violation
+	// event 19: P01 server 2 restarted with votedFor none in term 2; it had voted for 1 in that term, and 1 has seen it
 }
 
 // run elects node 1, commits an entry, restarts node 2, and elects node 3. written returns what reaches a disk.
