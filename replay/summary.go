@@ -134,21 +134,7 @@ func (c *Checker) Finish() *Summary {
 		s.PassedOver += t.passedOver
 		shows |= t.group.Shows
 		s.Shown |= t.group.Shows & t.shown.facts()
-		doubt := book.Doubt()
-		if s.Doubt.Ref == 0 {
-			s.Doubt.Ref, s.Doubt.Why = doubt.Ref, doubt.Why
-		}
-		s.Doubt.HasOpenSets = s.Doubt.HasOpenSets || doubt.HasOpenSets
-		for _, name := range doubt.Unfinished {
-			if !slices.Contains(s.Doubt.Unfinished, name) {
-				s.Doubt.Unfinished = append(s.Doubt.Unfinished, name)
-			}
-		}
-		for _, name := range doubt.Undecided {
-			if !slices.Contains(s.Doubt.Undecided, name) {
-				s.Doubt.Undecided = append(s.Doubt.Undecided, name)
-			}
-		}
+		s.addDoubt(book.Doubt())
 		mixed = mixed || t.lines.mixture() != nil
 		t.noteGuesses(s)
 	}
@@ -180,9 +166,7 @@ func (c *Checker) Finish() *Summary {
 	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {
 		s.coverCalls()
 	}
-	if names := s.Doubt.Undecided; len(names) > 0 {
-		s.Cover(Aspect{Topic: "invariants", Text: strings.Join(names, ", ") + " after some steps, where the value is unknown or undefined"})
-	}
+	s.coverInvariants()
 	c.settle(s)
 	c.noteRows(s)
 	c.noteModule(s, live)
@@ -191,6 +175,34 @@ func (c *Checker) Finish() *Summary {
 	s.Unanswered = !answered
 	s.Verdict = Verdict(judge.Judge(judge.Part{Claims: s.claims(), Left: s.Left, Enough: verified > 0})) // for callers without other evidence
 	return s
+}
+
+// addDoubt adds what is unknown about one group. The summary keeps the line of the first group that has one.
+func (s *Summary) addDoubt(d spec.Doubt) {
+	if s.Doubt.Ref == 0 {
+		s.Doubt.Ref, s.Doubt.Why = d.Ref, d.Why
+	}
+	s.Doubt.Unfinished = appendMissing(s.Doubt.Unfinished, d.Unfinished)
+	s.Doubt.Undecided = appendMissing(s.Doubt.Undecided, d.Undecided)
+	s.Doubt.LearnedSets = appendMissing(s.Doubt.LearnedSets, d.LearnedSets)
+}
+
+func appendMissing(names, more []string) []string {
+	for _, name := range more {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// coverInvariants says what was left out of the invariants of a user's specification.
+func (s *Summary) coverInvariants() {
+	if names := s.Doubt.Undecided; len(names) > 0 {
+		s.Cover(Aspect{Topic: "invariants", Text: strings.Join(names, ", ") + " after some steps, where the value is unknown or undefined"})
+	} else if sets := s.Doubt.LearnedSets; len(sets) > 0 {
+		s.Cover(Aspect{Topic: "invariants", Text: "the invariants for any member of " + strings.Join(sets, " or ") + " that the log does not show"})
+	}
 }
 
 // noteOmissions adds what keeps the lines from passing, however much they show. mixed says that they are of several clusters.
@@ -204,7 +216,7 @@ func (s *Summary) noteOmissions(mixed bool) {
 	if names := s.Doubt.Unfinished; len(names) > 0 {
 		s.Left.Add(assume.Undecided, "not checked to the end: "+strings.Join(names, ", "))
 	}
-	if names := s.Doubt.Undecided; len(names) > 0 && !s.Doubt.HasOpenSets {
+	if names := s.Doubt.Undecided; len(names) > 0 {
 		s.Left.Add(assume.Undecided, "not evaluated after every step: "+strings.Join(names, ", "))
 	}
 	if s.Module != nil && s.Module.Unchecked {

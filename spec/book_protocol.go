@@ -42,10 +42,9 @@ type Doubt struct {
 	// Unfinished lists the invariants that took too long to check completely. If there is one, the trace does not conform.
 	Unfinished []string
 
-	// Undecided lists the invariants whose value was unknown after some step. They too prevent a pass, unless HasOpenSets is set.
+	// Undecided lists the invariants whose value was unknown after some step. They too prevent a pass.
 	Undecided []string
 
-	// HasOpenSets says that a constant was learned from the log, and may have further members. An invariant about all of them is
-	// evaluated for those that are known, and stays unknown unless one of those breaks it.
-	HasOpenSets bool `state:"-"`
+	// LearnedSets lists the constants that were learned from the log. The invariants were checked only for the members that it shows.
+	LearnedSets []string `state:"-"`
 }

@@ -46,7 +46,7 @@ func (c *Checker) Explain(e *Event) (r Refusal) {
 // Falsified says why an invariant is false; nil if that takes too long.
 func (c *Checker) Falsified(invariant string) *Reason {
 	at := closure{named(invariant), nil, c.compiler.main}
-	for _, i := range c.falsified {
+	for _, i := range slices.Concat(c.stillFalse, c.falsified) {
 		if i.name == invariant && i.onSteps {
 			return c.stepFalsified(i)
 		} else if i.name == invariant {

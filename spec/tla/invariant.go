@@ -50,7 +50,9 @@ func (c *Checker) invariant(name string, at closure) *invariant {
 	k := c.compiler
 	i := &invariant{name: name, at: at, reads: k.variablesOf(at)}
 	k.growing, k.judging = true, true
-	k.within(at.home, func() { i.run = k.expr(at.body, at.env, false) })
+	k.within(at.home, func() {
+		i.run = k.forKnownMembers(func() eval { return k.expr(at.body, at.env, false) })
+	})
 	k.growing, k.judging = false, false
 	c.frame.grow(k.slots)
 	return i
@@ -66,13 +68,21 @@ func (c *Checker) condition(name string, at closure) *invariant {
 // Broken returns the invariants that were true before the last step, and are false in all states
 // that it may have led to, and the properties that this step breaks.
 func (c *Checker) Broken() (names []string) {
-	c.falsified, c.allTrue = c.falsified[:0], true
+	c.falsified, c.stillFalse, c.allTrue = c.falsified[:0], c.stillFalse[:0], true
 	for _, i := range c.invariants {
 		t := c.afterStep(i)
 		c.allTrue = c.allTrue && t == value.Yes
 		i.unknown = i.unknown || t == value.Maybe && c.Steps > 0
 	}
-	for _, i := range c.falsified {
+	return invariantNames(c.falsified)
+}
+
+// StillFalse returns the invariants that the last call of [Checker.Broken] has found false, and that were not true before.
+func (c *Checker) StillFalse() []string { return invariantNames(c.stillFalse) }
+
+// invariantNames names the parts of one property only once.
+func invariantNames(list []*invariant) (names []string) {
+	for _, i := range list {
 		names = append(names, i.name)
 	}
 	return slices.Compact(names)
@@ -101,6 +111,8 @@ func (c *Checker) afterStep(i *invariant) (t value.Truth) {
 	case value.No:
 		if i.held {
 			c.falsified = append(c.falsified, i)
+		} else {
+			c.stillFalse = append(c.stillFalse, i)
 		}
 		i.held = false
 	}
@@ -109,16 +121,6 @@ func (c *Checker) afterStep(i *invariant) (t value.Truth) {
 
 // AllTrue reports whether the last call of [Checker.Broken] has found every invariant true.
 func (c *Checker) AllTrue() bool { return c.allTrue }
-
-// HasOpenSets reports whether a constant is a set that may have more members than are known.
-func (c *Checker) HasOpenSets() bool {
-	for _, v := range c.options.Constants {
-		if v.Kind() == value.KindSet && value.Card(v).IsUnknown() {
-			return true
-		}
-	}
-	return false
-}
 
 // Undecided returns the invariants whose value was unknown after some step, without those that were dropped.
 func (c *Checker) Undecided() (names []string) {

@@ -107,7 +107,9 @@ func (c *Checker) stepInvariant(name string, box closure) *invariant {
 	k, ways := c.compiler, subscripted(box.body)
 	slices.Reverse(ways.Args)
 	i := &invariant{name: name, onSteps: true, at: closure{box.body.Args[0], box.env, box.home}}
-	k.within(box.home, func() { i.run = k.taken(ways, box.env) })
+	k.within(box.home, func() {
+		i.run = k.forKnownMembers(func() eval { return k.taken(ways, box.env) })
+	})
 	c.frame.grow(k.slots)
 	return i
 }
