@@ -36,13 +36,50 @@
 //	rule, rules              the ids and texts of the guards
 //	book, breach             the output
 //
+// # Glossary
+//
+//	claim           a value that a line shows, such as "my term is 5"
+//	guard           the check of a [Rule] about one step; it holds, fails, or is unknown ([Truth])
+//	widen, narrow   add to the possible states of a server, or rule some out
+//	open            without an upper bound
+//	unseen          without a line in the trace
+//	pending         of a request: received, and perhaps not handled yet
+//	promise         of an adapter: a kind of step always has a line ([Facts]); of a server: a vote or an entry that it must keep
+//	proven          certain to be on a server's disk, as when an answer that depends on it has arrived
+//	reading         what one machine assumes about missing lines ([Reading]); package replay tries several
+//	mark, deed      a line that is kept as evidence ([Mark]), and who did what on that line
+//	lineage         the logs of all servers, stored as one tree ([Lineage])
+//	run             the entries of one term in that tree ([Run]); run 0 means that the term is unknown
+//	tip             an entry, which also stands for the log that ends with it ([Tip])
+//	whole log       a log that is known up to its last entry
+//	whole run       a trace that starts with an empty cluster and has a line for every step; unrelated to [Run]
+//	call            a line with an RPC and its reply, but no state ([Call])
+//	book            the output of a machine ([Book])
+//	the proof       the safety proof of formal/Core.tla
+//	story           the account of elections and incidents that package story writes
+//
+// # Kinds of traces
+//
+// A guard often depends on what the trace would have shown. These tests look alike, but answer different questions:
+//
+//	m.Group.Shows&f != 0   Does the adapter promise lines for f? The answer is the same in every reading.
+//	m.believes(f)          Does this reading also rely on that promise? Then a step without a line did not happen.
+//	m.seesReceipts()       Does each message that arrives have a line, at one end or the other?
+//	m.impliesMessages()    Does the program leave some messages unlogged, so that the machine supplies them?
+//	m.isOrderedRun()       Is such a trace also a whole run in one file, with no line lost? Then causes precede effects.
+//	m.Group.Recorded       Was the recorder written for tracecheck?
+//	m.isOwnTrace()         Is it Recorded, or are messages implied? Then the user chose its lines, unlike a production log's.
+//	m.Group.OfStates       Are some lines of the trace states that name no step?
+//	m.ofState              Is the current line a state, in a recording with one after each step (states.go)?
+//
 // # Conventions
 //
 // The package does no I/O, starts no goroutine, reads no clock and imports only the standard library. Files and
 // formats belong to package ingest and the adapters.
 //
 // A method whose name begins with check is a guard, and may report a breach. One with allow widens what a server may have done, and
-// one with try changes the state if that explains the line, and reports whether it did. One with may only answers a question.
+// one with try changes the state if that explains the line, and reports whether it did. One with may only answers a question. One with
+// claim checks a value that the line shows, and then adopts it.
 //
 // Names follow Ongaro and Ousterhout's paper ("In Search of an Understandable Consensus Algorithm", cited as Raft
 // §n), Ongaro's dissertation (cited as thesis §n) and his TLA+ module raft.tla. 43@2 means entry 43, written in term
