@@ -7,18 +7,19 @@ import (
 )
 
 // This file decides whether two names mean one server. A log may call it by its id, its name or its address, and an address may
-// pass to another server. group_roster.go uses these answers.
+// pass to another server. group_roster.go uses these answers. Here a log is the file that a server writes, not Raft's log.
 
 // identity is one server with all its names.
 type identity struct {
 	names []name   // in order of appearance; some may have passed to other servers since
-	keys  []string // what groups have interned it as; more than one only after a late tie
+	keys  []string // what groups have interned it as; several if it was first taken for several servers
 
 	log, given, file string // see [Names]
 
-	address string // the last one that its own log has given it; empty if there is none
+	address string // the last address that its own log has given it; empty if there is none
 }
 
+// add gives s a name. If s has it already, add only notes whether its own log now confirms it.
 func (s *identity) add(n name) {
 	if n.own && n.kind == byAddress {
 		s.address = n.text
@@ -31,6 +32,7 @@ func (s *identity) add(n name) {
 	s.names[i].own = s.names[i].own || n.own
 }
 
+// absorb takes over the names of another identity, which has turned out to be the same server.
 func (s *identity) absorb(other *identity) {
 	for _, n := range other.names {
 		s.add(n)
@@ -67,7 +69,7 @@ func (s *identity) onlyLogName(text string) bool {
 // addresses, any may have passed on.
 func (s *identity) insistsOn(text string) bool {
 	i := slices.IndexFunc(s.names, func(n name) bool { return n.own && n.text == text })
-	return i >= 0 && (s.names[i].kind != byAddress || s.owns(byAddress) == 1)
+	return i >= 0 && (s.names[i].kind != byAddress || s.countOwnNames(byAddress) == 1)
 }
 
 // hasLeft reports whether its own log gives it an address before the one that it has now.
@@ -76,8 +78,8 @@ func (s *identity) hasLeft(address string) bool {
 	return place(address) >= 0 && place(address) < place(s.address)
 }
 
-// owns counts the names of a kind that its own log gives it.
-func (s *identity) owns(kind nameKind) (count int) {
+// countOwnNames counts the names of a kind that its own log gives it.
+func (s *identity) countOwnNames(kind nameKind) (count int) {
 	for _, n := range s.names {
 		if n.own && n.kind == kind {
 			count++
@@ -89,14 +91,15 @@ func (s *identity) owns(kind nameKind) (count int) {
 // knownOnlyAs reports whether n is the one address of a log that never shows an id. Whoever is at that address is this
 // server, even with a new id after it lost its disk.
 func (s *identity) knownOnlyAs(n name) bool {
-	return n.kind == byAddress && s.owns(byID) == 0 && s.insistsOn(n.text)
+	return n.kind == byAddress && s.countOwnNames(byID) == 0 && s.insistsOn(n.text)
 }
 
-// fits reports whether the names of a line may be those of this server, which holds one of them: via.
+// fits reports whether all names on a line may belong to s. via is the one among them by which s was found.
 func (s *identity) fits(line []name, via name) bool {
 	if via.kind == byID && s.has(via) || s.knownOnlyAs(via) {
 		return true
 	}
+	// Another id or name means another server. An address may change, so it counts only if s was found by the name of its file.
 	guessed := s.onlyLogName(via.text)
 	return !slices.ContainsFunc(line, func(n name) bool { return s.differs(n) && (n.kind != byAddress || guessed) })
 }
@@ -104,11 +107,11 @@ func (s *identity) fits(line []name, via name) bool {
 // mayBe reports whether this server, which holds the name via, may be the same as another.
 func (s *identity) mayBe(other *identity, via name) bool {
 	switch {
-	case s.log != "" && other.log != "":
+	case s.log != "" && other.log != "": // two logs are two servers
 		return false
-	case via.kind == byID && s.has(via):
+	case via.kind == byID && s.has(via): // they share an id
 		return true
-	case s.first(byID) != "" && other.first(byID) != "":
+	case s.first(byID) != "" && other.first(byID) != "": // two ids are two servers, unless s got a new id at its old address
 		return s.knownOnlyAs(via) && other.first(byAddress) == ""
 	}
 	otherName := name{text: other.first(byName), kind: byName}
@@ -118,14 +121,14 @@ func (s *identity) mayBe(other *identity, via name) bool {
 // label returns the name that an operator knows best, or "" if it has only a random id.
 func (s *identity) label() string {
 	id := s.first(byID)
-	if random(id) {
+	if looksRandom(id) {
 		id = ""
 	}
 	return cmp.Or(s.given, s.first(byName), id, s.first(byAddress), s.file)
 }
 
-// random reports whether an id is a UUID or a long hexadecimal number.
-func random(id string) bool {
+// looksRandom reports whether an id is a UUID or a long hexadecimal number.
+func looksRandom(id string) bool {
 	const shortest = 12
 	return len(id) >= shortest && strings.Trim(id, "0123456789abcdef-") == ""
 }

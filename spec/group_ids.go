@@ -33,7 +33,7 @@ func SetOf(ids ...ID) (s Set) {
 
 // Add puts id into s.
 func (s *Set) Add(id ID) {
-	s.low |= 1 << id
+	s.low |= 1 << id // no effect from 64 on
 	if id >= 64 {
 		s.addHigh(int(id - 64))
 	}
@@ -85,7 +85,7 @@ func (s Set) Both(t Set) int {
 // one returns the only server of s; ok is false if there are none or several.
 func (s Set) one() (id ID, ok bool) {
 	if s.high == "" {
-		return ID(bits.TrailingZeros64(s.low)), s.low != 0 && s.low&(s.low-1) == 0
+		return ID(bits.TrailingZeros64(s.low)), s.low != 0 && s.low&(s.low-1) == 0 // exactly one bit is set
 	}
 	return s.Members()[0], s.Len() == 1
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // This file looks up a server by any of its names, and chooses the name that a report prints. group_roster.go learns which names
-// belong together.
+// belong together, or are "tied". To intern a server is to give it an [ID]. Its key is the one name under which groups do that.
 
 // Owner interns the server that writes a log whose lines do not name it. log is any text that stands for that log, such
 // as the name of its file; see [Names.Log]. An empty one is [Nil].
@@ -29,7 +29,7 @@ func (g *Group) tiedServer(name []byte) ID {
 		}
 		return g.idOf(server, string(name))
 	}
-	if r.keys[string(name)] != nil { // a file has the name of another server
+	if r.keys[string(name)] != nil { // the name is only the key of another server, as when that server's file is named so
 		server := &identity{}
 		r.holders[string(name)] = server
 		return g.idOf(server, string(name))
@@ -74,7 +74,7 @@ func (g *Group) Find(name string) ID {
 	if r == nil {
 		return g.ids[name]
 	}
-	if id := g.ids[name]; id != Nil && r.holders[name] == nil && r.keys[name] == nil {
+	if id := g.ids[name]; id != Nil && r.holders[name] == nil && r.keys[name] == nil { // no line has tied this name to another
 		return id
 	}
 	if server, called := r.find(name); server != nil {
@@ -91,12 +91,13 @@ func (r *roster) find(text string) (server *identity, called string) {
 	if server := r.holders[text]; server != nil {
 		return server, text
 	}
+	// Look for the only server on that host.
 	host := hostOf(text)
 	for _, tie := range r.ties {
 		holder := r.holders[tie.Address]
 		switch {
-		case holder == nil || holder == server || hostOf(tie.Address) != host:
-		case server != nil:
+		case holder == nil || holder == server || hostOf(tie.Address) != host: // no further server on the host
+		case server != nil: // a second one, so the host is ambiguous
 			return nil, ""
 		default:
 			server, called = holder, tie.Address
@@ -187,8 +188,8 @@ func (g *Group) NamesOf(id ID) Names {
 	return Names{ID: s.first(byID), Name: s.first(byName), Address: s.first(byAddress), Log: s.log, Given: s.given, File: s.file}
 }
 
-// StandIn interns a name for another life of a server that the protocol counts as a voter of its own, such as one with a new
-// disk. [CountServers] leaves it out.
+// StandIn interns a further name for a server that the protocol counts as a new voter, such as after its disk was replaced.
+// [CountServers] leaves it out.
 func (g *Group) StandIn(name string) ID {
 	before := g.Servers()
 	id := g.intern(name)

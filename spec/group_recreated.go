@@ -33,10 +33,12 @@ type life struct {
 	number    int    // how many groups had the name before
 	shared    string // the name that it shares with a group of another id; usually empty
 
-	begun, led, dissolved bool
-	term                  uint64 // the highest that a step has shown
-	won                   uint64 // the highest in which a step has elected a leader
-	mayBeWon              uint64 // the highest that a step has shown while the log of its winner may have been late
+	begun     bool   // the group has taken a step
+	led       bool   // it has elected a leader
+	dissolved bool   // a server has discarded it since it began
+	term      uint64 // the highest term that a step has shown
+	won       uint64 // the highest term in which a step has elected a leader
+	mayBeWon  uint64 // the highest term that a step has shown while the lines of its winner may not have arrived yet
 
 	// emptied are the servers that started without data after the group had a leader, and have not yet shown a term above
 	// term. Each may be catching up with this group, or founding the next.
@@ -45,11 +47,13 @@ type life struct {
 	// retired are the members that were removed for good. They need not keep their data.
 	retired Set
 
-	renewal renewal
+	renewal renewal // see group_restored.go
 
 	// A member that the others have tried in vain to reach may start for the first time long after them. It has no data
 	// either, but that is no sign of a new group.
-	awaited, started, latecomers Set
+	awaited    Set // the members that somebody could not reach
+	started    Set // the members that have started without data
+	latecomers Set // the awaited members whose last such start was their first sign of life
 
 	leader ID // the winner of the term won; Nil if it is not known
 }
@@ -76,25 +80,25 @@ func (gs *Groups) Follow(a *Action) {
 	a.Group = g.Index
 	if g.life.retired.Has(a.Server) && a.StartsEmpty() {
 		g.life.emptied.Add(a.Server)
-		a.After = State{} // it is still a start, but of one who owes the group nothing
+		a.After = State{} // it is still a start, but a removed member need not have kept anything
 		return
 	}
 	switch {
 	case a.Lifetime == Dissolves:
-		g.life.dissolved = g.life.begun
+		g.life.dissolved = g.life.begun // a group without a step needs no successor
 	case a.Lifetime == Empties && (g.life.led || g.life.mayBeWon > 0):
 		g.life.emptied.Add(a.Server)
-	case a.Lifetime == Empties:
-	case g.life.renews(a):
+	case a.Lifetime == Empties: // before the first leader, it is normal to have no data
+	case g.life.renews(a): // the server was restored from a backup
 		a.Group = gs.renew(g, a).Index
 	case g.life.isOverAt(a):
 		g = gs.succeed(g)
 		a.Group = g.Index
-		g.life.see(a)
+		g.life.noteStep(a)
 	case g.life.mayBeOfNext(a): // so it claims nothing about this group
 		a.claimNothing()
 	default:
-		g.life.see(a)
+		g.life.noteStep(a)
 	}
 }
 
@@ -137,13 +141,14 @@ func shownTerm(a *Action) (term uint64, shown bool) {
 	return max(a.Before.CurrentTerm, a.After.CurrentTerm, a.Message.Term), shown
 }
 
-func (l *life) see(a *Action) {
+// noteStep records a step that belongs to this group.
+func (l *life) noteStep(a *Action) {
 	term, shown := shownTerm(a)
 	if shown && l.emptied.Has(a.Server) {
 		l.emptied.Remove(a.Server)
 	}
 	l.begun = true
-	l.renewal.see(a)
+	l.renewal.noteStep(a)
 	if a.Kind == BecomeLeader {
 		l.led = true
 		if term >= l.won {
@@ -157,7 +162,7 @@ func (l *life) see(a *Action) {
 }
 
 // isOverAt reports whether a step belongs to a later group. A first election shows that even if the line about the
-// deletion is missing. So does a server without data that wins an old term: only others like it would vote for it. But if
+// deletion is missing. So does a server without data that wins an old term: only other empty servers would vote for it. But if
 // it is a latecomer and the leader still has its data, nothing shows that the group has ended.
 func (l *life) isOverAt(a *Action) bool {
 	wins := a.Kind == BecomeLeader
@@ -193,6 +198,7 @@ func (gs *Groups) succeed(g *Group) *Group {
 	return &next
 }
 
+// original returns the first group that has had the name of g.
 func (g *Group) original() *Group {
 	if g.life.first != nil {
 		return g.life.first

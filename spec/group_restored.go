@@ -14,11 +14,11 @@ package spec
 // renewal is what [Groups.Follow] knows of the servers that may be beginning a new generation.
 type renewal struct {
 	acted   Set  // the servers that have taken a step in this generation
-	renewed Set  // those that have started with the disk of another one since
+	renewed Set  // the servers that have since started with a restored disk
 	runsOn  bool // a server of this generation has taken a step since the last renewal
 }
 
-// renews reports whether a line is about a server that is being renewed.
+// renews reports whether a line is about a server that is being renewed. Only a group past term 1 can begin its terms again.
 func (l *life) renews(a *Action) bool {
 	return a.Lifetime == Renews && l.term > 1 || l.renewal.renewed.Has(a.Server)
 }
@@ -30,27 +30,27 @@ func (gs *Groups) renew(g *Group, a *Action) *Group {
 		r.renewed.Add(a.Server)
 		r.runsOn = false
 	}
-	left := r.acted
+	notRenewed := r.acted
 	for _, id := range r.renewed.Members() {
-		left.Remove(id)
+		notRenewed.Remove(id)
 	}
 	wins := a.Kind == BecomeLeader
 	term, _ := shownTerm(a)
 	switch {
-	case left.Len() == 0, wins && !r.runsOn:
+	case notRenewed.Len() == 0, wins && !r.runsOn: // the old generation has ended, in one of the two ways above
 		g = gs.succeed(g)
 	case r.runsOn && (wins || term > g.life.term): // it is compared with the old generation after all
 		r.renewed.Remove(a.Server)
-	default:
+	default: // it is too early to tell
 		a.claimNothing()
 		return g
 	}
-	g.life.see(a)
+	g.life.noteStep(a)
 	return g
 }
 
-// see notes a step of a server that belongs to this generation.
-func (r *renewal) see(a *Action) {
+// noteStep notes a step of a server that belongs to this generation.
+func (r *renewal) noteStep(a *Action) {
 	if _, shown := shownTerm(a); shown {
 		r.acted.Add(a.Server)
 		r.runsOn = true

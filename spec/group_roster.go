@@ -6,7 +6,7 @@ import (
 )
 
 // This file learns which names belong to one server, from lines such as "n1 has the id 5783 and listens on 10.0.0.1". [Groups.Tie]
-// is the entry point.
+// is the entry point. Here a log is the file that a server writes, and the holder of a name is the server that has it now.
 
 // Names are the names that one line gives to one server. Any of them may be empty. See [Groups.Tie].
 type Names struct {
@@ -79,6 +79,7 @@ func (gs *Groups) Tie(n Names) {
 		r.tied[n] = true
 		r.ties = append(r.ties, n)
 	}
+	// Find the server that the line is about, and give it each name.
 	names := n.list()
 	for _, name := range names {
 		gs.enrol(name.text)
@@ -88,7 +89,7 @@ func (gs *Groups) Tie(n Names) {
 	for _, name := range names {
 		server = r.give(server, name, names)
 	}
-	if n.Log != "" && (n.ID != "" || n.Name != "") {
+	if n.Log != "" && (n.ID != "" || n.Name != "") { // the server has named itself, so the name of its file is no longer needed
 		r.dropLogName(server)
 	}
 	if n.File != "" {
@@ -156,8 +157,8 @@ func (r *roster) subject(log string, names []name) *identity {
 	for _, n := range names {
 		holder := r.holders[n.text]
 		switch {
-		case holder == nil || !holder.fits(names, n):
-		case holder.onlyLogName(n.text):
+		case holder == nil || !holder.fits(names, n): // the name is new, or was another server's
+		case holder.onlyLogName(n.text): // only a file is named so; another name may match better
 			guessed = holder
 		default:
 			return holder
@@ -176,7 +177,7 @@ func (r *roster) owner(log string) *identity {
 		return server
 	}
 	holder := r.holders[log]
-	if holder != nil && holder.log == "" {
+	if holder != nil && holder.log == "" { // peers have used that name, and the server has no other log
 		server = holder
 	} else {
 		server = &identity{}
