@@ -8,6 +8,10 @@ package spec
 // The line is written after the reply has arrived, and before the caller acts on it. Nothing else is known about
 // time: the request may have been built and handled long before.
 //
+// The same traces also have lines without a message, such as a crash or the result of a test. These use a Call too, with one of
+// Restart, Crash, Unfinished, Stuck, LockedAt, Unblocked, TestResult, Applies and Configures. The header is the line at the top
+// of a trace that says how to read its JSON keys.
+//
 // Indexes are as the implementation counts them. If its first entry has index 0, its empty log ends at -1, which is
 // stored as uint64(-1).
 type Call struct {
@@ -35,7 +39,7 @@ type Call struct {
 	// VoterShowsLog: the reply to a vote request has the end of its sender's log, and no result.
 	VoterShowsLog bool
 
-	// ImpliedResult: the reply has no result. It counts as agreement because the header says that only those are sent.
+	// ImpliedResult: the reply has no result. It counts as agreement because the header says that refusals are not sent.
 	ImpliedResult bool
 
 	// RanksLeaders: a leader is named by its term and its id together, as in openraft. One term may then have several.
@@ -88,9 +92,9 @@ type Call struct {
 	Line []byte // the text of the line; valid until the next one is read
 }
 
-// Guess is a meaning that an adapter has given to a key, although neither the header nor a line settles it. Each reading
+// Guess is a meaning that an adapter has given to a key, although neither the header nor a line settles it. Each meaning
 // is written as in a header: `"success":"Err=1"`.
 type Guess struct {
-	Ours   string
-	Others []string
+	Ours   string   // the meaning that was chosen
+	Others []string // the alternatives
 }

@@ -9,18 +9,20 @@ import "math/bits"
 func (m *Message) Fingerprint() uint64 {
 	// Terms and counts are small, so each shares a word with an index.
 	pair := func(index, small uint64) uint64 { return index ^ bits.RotateLeft64(small, 40) }
+	// LeaderMatch is the leader's state, and no part of the message. The lowest bit is left free for Success.
 	head := uint64(m.Type)<<56 | uint64(m.From)<<32 | uint64(m.To)<<16 | uint64(m.Has&^MsgLeaderMatch)<<1
 	if m.Success {
 		head++
 	}
-	if m.Has&MsgID != 0 {
-		return fold(fold(head, m.Term), m.ID) | 1<<63
+	const nonZero = 1 << 63
+	if m.Has&MsgID != 0 { // the id makes the indexes needless
+		return mix(mix(head, m.Term), m.ID) | nonZero
 	}
-	return (fold(head, pair(m.Match, m.Term)) + fold(pair(m.LogIndex, m.LogTerm), pair(m.Commit, m.Entries))) | 1<<63
+	return (mix(head, pair(m.Match, m.Term)) + mix(pair(m.LogIndex, m.LogTerm), pair(m.Commit, m.Entries))) | nonZero
 }
 
-// fold mixes two words by XORing the halves of their product. The constants are bits without a pattern.
-func fold(a, b uint64) uint64 {
+// mix mixes two words by XORing the halves of their product. The constants are bits without a pattern.
+func mix(a, b uint64) uint64 {
 	hi, lo := bits.Mul64(a^0x6a09e667f3bcc908, b^0xbb67ae8584caa73b)
 	return hi ^ lo
 }

@@ -1,12 +1,12 @@
 package spec
 
 // This file lists what a line may say beside the steps of Raft, such as "cannot reach n2". Package story builds its incidents from
-// these notes.
+// these notes. In this file, "log" also means the text that a process writes.
 
 // NoteKind is what a [Note] says.
 type NoteKind uint8
 
-// The kinds of notes. Server is who acts in the line.
+// The kinds of notes. Server is who acts in the line. Peer, Term, Text, Took, Has and Of are fields of [Note].
 const (
 	NoNote        NoteKind = iota
 	Refuses                // Server refuses to vote for Peer in Term; no reason is given
@@ -39,7 +39,7 @@ const (
 	// A start without a goodbye (ShutsDown) before it is a crash, unless the note has NoGoodbye.
 	ProcessStarts
 	Dies          // the process ends because of an error; Text is the error
-	FindsNoData   // the process starts without data. The story decides whether it is new or was wiped
+	FindsNoData   // the process starts without data. Package story decides whether it is new or was wiped
 	Recovers      // it starts with what its disk held of Text (a stream, say; may be empty): Term, and Has entries or the last index
 	Forced        // an operator forces a new cluster or configuration on it; Text says how; Has is the last entry kept, if shown
 	Removes       // Peer, or else the server itself, is taken out of the cluster
@@ -60,7 +60,7 @@ const (
 	FindsCleanStop // a process that starts sees on its disk that the one before it shut down in order; Text may say how
 	FindsCrash     // it sees that the one before it did not
 
-	Restored     // the data of the cluster is put back from a snapshot or a backup; Text may say how. With a Term, only this server's disk is
+	Restored     // the cluster's data is restored from a snapshot or a backup; Text may say how. With a Term: only this server's
 	RollsBack    // the server undoes writes of clients; Has is how many, if shown. Entries without such a write do not count
 	Suspends     // the process runs, and its Raft does not; Text is that state in one word, such as "sealed"
 	Resumes      // that state has ended
@@ -74,8 +74,8 @@ const (
 
 	Exits // a supervisor says that the process has ended; Text says how, and Symptom that this was in order
 
-	// TakesNewID: the log calls another id its own than before, which was Other. With the cause OtherCluster, it also names another
-	// cluster, whose id is Text.
+	// TakesNewID: the server now has another id. Other is the previous one. With the cause OtherCluster, its cluster has changed too,
+	// and Text is the id of the new cluster.
 	TakesNewID
 )
 
@@ -141,7 +141,7 @@ type Note struct {
 	Took       int64 // nanoseconds; 0: not shown
 
 	// BeforeStart is set on Dies if the program holds its log back while it starts. The ProcessStarts that follows is then
-	// that of the process which has died.
+	// about the process that has died, and not about a new one.
 	BeforeStart bool
 
 	// Within is set on CannotReach, LosesLeader and DropsLeader if Peer watches this server too: a Peer that is cut off but runs writes

@@ -48,8 +48,8 @@ type Membership struct {
 	// Rejected is why the server has refused a committed change. The line does not say which change.
 	Rejected string
 
-	// Replaying: the server has refused a change that it had applied before its restart. Until the next restart its
-	// members say nothing about the others'.
+	// Replaying: the server has refused a change that it had applied before its restart. Until the next restart, its list of
+	// members cannot be compared with the lists of other servers.
 	Replaying bool
 }
 

@@ -7,19 +7,23 @@ type FactKind uint8
 
 // What can become a fact.
 const (
-	Elected    FactKind = iota // Server leads Term; Tip is its log when it was elected, if Known; otherwise Index, unless 0, is the first index after its log
-	Voted                      // Server's vote in Term went to Peer, and cannot be taken back
-	Persisted                  // Server handed its Term and its vote for Peer to stable storage
-	TermMoved                  // Server's currentTerm went from Old to Term, in one incarnation or across a restart
-	LogMoved                   // the log of Server, leader of Term, went from OldTip to Tip
-	Diverged                   // a new piece of lineage contradicts an older one, at Index and Term
-	Content                    // this line and an older one of Peer show different contents for the entry at Tip
-	Committed                  // Server has committed everything up to Tip, in Term
-	Applied                    // Server applied the entry at Tip; Hash of its contents if Known
-	Incarnated                 // Server restarted; if Known, as a new server that reuses the name
-	Sent                       // Server, as leader of Term, offers the entry at Tip to others; if Known, any Server shows that this leader has created entry Index
-	Disowned                   // Server shows that it never held the entry at Tip, which it has acknowledged in Term
-	StateShown                 // the state machine of Server, after applying up to Index, hashes to Hash
+	// Elected: Server leads Term. If Known, Tip is its log when it won. Otherwise Index, unless 0, is the first index after that log.
+	Elected FactKind = iota
+
+	Voted      // Server's vote in Term went to Peer, and cannot be taken back
+	Persisted  // Server handed its Term and its vote for Peer to stable storage
+	TermMoved  // Server's currentTerm went from Old to Term, while it ran or across a restart
+	LogMoved   // the log of Server, leader of Term, went from OldTip to Tip
+	Diverged   // two lines disagree on the log up to the entry Index@Term
+	Content    // this line and an older one of Peer show different contents for the entry at Tip
+	Committed  // Server has committed everything up to Tip, in Term
+	Applied    // Server applied the entry at Tip; Hash of its contents if Known
+	Incarnated // Server restarted; if Known, as a new server that reuses the name
+	// Sent: Server, as leader of Term, offers the entry at Tip to others. If Known, Server may be anybody, and shows that the leader of
+	// Term has created entry Index.
+	Sent
+	Disowned   // Server shows that it never held the entry at Tip, which it has acknowledged in Term
+	StateShown // the state machine of Server, after applying up to Index, hashes to Hash
 	NumFacts
 )
 
@@ -32,12 +36,12 @@ type Fact struct {
 	Known   bool   // Elected: Tip is known; Applied: Hash is known
 	Leader  bool   // Committed: by the leader itself
 	Final   bool   // Committed: handed to the application
-	Early   bool   // Voted: the voter's own lines may not have come that far; Incarnated: that goes for all its votes so far
+	Early   bool   // Voted: the voter's next lines may be older than the vote; Incarnated: the same for all its votes so far
 	Quorum  Truth  // Committed by the leader: whether a quorum held it then, see [Book.Counted]
 	Term    uint64 // Any if unknown, which puts no demand on later leaders
-	Old     uint64
+	Old     uint64 // TermMoved: the previous term
 	Tip     Tip
-	OldTip  Tip
+	OldTip  Tip // LogMoved: the previous end of the log
 	Index   uint64
 	Hash    uint64
 	Ref     Ref // the line that made it a fact

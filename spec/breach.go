@@ -32,9 +32,9 @@ type Breach struct {
 	In *Location
 
 	Condition *Condition // the false condition of a user's specification; otherwise nil
-	About     string     // keeps it from being folded with breaches of the same rule and server; usually empty
+	About     string     // a report merges breaches of one rule and server only if this is equal too; usually empty
 
-	// Doubtful says that something which the log does not show could explain the breach, and Alternative says what:
+	// Doubtful says that something which the trace does not show could explain the breach, and Alternative says what:
 	// "the line of a truncation is missing". [Breach.Doubt] sets both.
 	Doubtful    bool
 	Alternative string

@@ -61,7 +61,7 @@ func (m *Book) Finish(b *Breach, what string) *Breach {
 	sort.SliceStable(b.Why, func(i, j int) bool { return b.Why[i].Ref < b.Why[j].Ref })
 	kept := b.Why[:0]
 	for _, e := range b.Why {
-		if n := len(kept); n > 0 && kept[n-1].Ref == e.Ref && kept[n-1].Server == e.Server {
+		if n := len(kept); n > 0 && kept[n-1].Ref == e.Ref && kept[n-1].Server == e.Server { // one line has set several values
 			if last := &kept[n-1]; e.Change != "" && !strings.Contains(last.Change, e.Change) {
 				last.Change = joinChanges(last.Change, e.Change)
 			}
@@ -99,7 +99,7 @@ func (b *Breach) sayEpochs() {
 		texts = append(texts, &b.Why[i].What, &b.Why[i].Change)
 	}
 	for _, text := range texts {
-		*text = kafkasWords.Replace(" " + *text)[1:]
+		*text = kafkasWords.Replace(" " + *text)[1:] // the space lets the first word match
 	}
 }
 

@@ -24,6 +24,7 @@ func (m *Machine) breaks(r *Rule, s *server, t Truth) *Breach {
 	return m.broken(r, s)
 }
 
+// broken is [Machine.breaks] for a rule that has failed. It returns nil if the line already has a finding.
 func (m *Machine) broken(r *Rule, s *server) *Breach {
 	if !m.decide(r, Fails) {
 		return nil
@@ -61,7 +62,7 @@ func (m *Machine) Behind(b *Breach, f Field) {
 		if s.term.Lo.By.Ref == m.ref { // it has just changed; what was known before?
 			m.because(b, s.disk.term.By, sprintf("term %d, which %s must have stored", s.disk.term.N, m.Name(s.id)))
 		}
-		if m.fellAt == m.ref && m.fellFrom.N > s.disk.term.N {
+		if m.fellAt == m.ref && m.fellFrom.N > s.disk.term.N { // the term fell on this line, from above the stored one
 			m.because(b, m.fellFrom.By, sprintf("term %d", m.fellFrom.N))
 		}
 	case FieldVote:
@@ -74,7 +75,7 @@ func (m *Machine) Behind(b *Breach, f Field) {
 		}
 	case FieldCommit:
 		m.because(b, s.commit.Lo.By, sprintf("commit %d", m.written(s.commit.Lo.N)))
-		if s.commit.Lo.By.Ref == m.ref {
+		if s.commit.Lo.By.Ref == m.ref { // it has just changed, so cite the acknowledgements behind it
 			m.becauseAnswered(b, s)
 		}
 	case FieldApplied:
@@ -205,10 +206,10 @@ func (m *Book) setText(set Set) string {
 	return "{" + strings.Join(names, " ") + "}"
 }
 
-// written returns an index as the lines count. Every index in the text of a breach goes through it.
+// written returns an index as the trace writes it, which may count from 0. Every index in the text of a breach goes through it.
 func (m *Book) written(index uint64) any { return conventions.Written(m.Group.Conventions, index) }
 
-// lastText is [State.Last] with such an index.
+// lastText is [State.Last] with the index as the trace writes it.
 func (m *Book) lastText(c *State) string {
 	if c.LastIndex > 0 && c.Has&HasLastTerm == 0 {
 		return sprintf("%d@?", m.written(c.LastIndex))

@@ -1,6 +1,7 @@
 package spec
 
-// This file lists the ways in which a correct implementation may differ from the paper.
+// This file lists the ways in which a correct implementation may differ from the paper. Names in parentheses are libraries that
+// do so, such as Microsoft's CCF. Ids such as C16 are rules; see the rules_ files.
 
 // Profile says where an implementation differs from the letter of the paper. An adapter chooses one; the machine never
 // asks which adapter it was. The zero Profile is Raft as the paper has it.

@@ -4,11 +4,11 @@ import "github.com/tracecheck/tracecheck/internal/ruletopic"
 
 // This file defines a rule, and the kinds of facts that a trace must show for it to be checked.
 
-// Facts is a set of kinds of facts. An adapter declares which ones its logs show, and a rule declares which ones it
-// needs. If one is missing, the rule is "not checkable".
+// Facts is a set of things that a trace may show, such as terms or votes; it is unrelated to [Fact]. An adapter declares which ones its
+// traces show, and a rule declares which ones it needs. If one is missing, the rule is "not checkable".
 type Facts uint32
 
-// The kinds of facts that a log may show.
+// The kinds of facts that a trace may show.
 const (
 	ShowsTerm       Facts = 1 << iota // a server's currentTerm
 	ShowsRole                         // a server's role, or the events that change it
