@@ -66,23 +66,23 @@ type Message struct {
 
 	Entries     uint64 // AppendEntries: number of entries
 	LastTerm    uint64 // AppendEntries: term of the last entry, if shown
-	Commit      uint64 // AppendEntries, Heartbeat: leaderCommit. For votes, see [Message.relays]
+	Commit      uint64 // AppendEntries, Heartbeat: leaderCommit. For votes, see [Message.relaysCommit]
 	Match       uint64 // AppendEntriesResponse: the last index that the receiver says it shares with the leader
 	LeaderMatch uint64 // the leader's matchIndex for the peer, before the step; not part of the message
 	ID          uint64 // identity of the message, equal at both ends
 }
 
-// moves reports whether the receiver enters the term of m, if that is a later one. A pre-vote asks
-// about a term that nobody has entered.
-func (m *Message) moves() bool {
+// updatesTerm reports whether the receiver enters the term of m, if that is a later one. A pre-vote request, and the answer that
+// grants it, carry the term of an election that has not begun. A refusal carries the voter's real term.
+func (m *Message) updatesTerm() bool {
 	if m.Type == PreVoteResponse {
 		return !m.Success
 	}
 	return m.Type != PreVoteRequest
 }
 
-// relays reports whether m is a vote or pre-vote message that passes on its sender's commit index, as in raft-rs.
-func (m *Message) relays() bool { return m.Type <= PreVoteResponse && m.Has&MsgCommit != 0 }
+// relaysCommit reports whether m is a vote or pre-vote message that passes on its sender's commit index, as in raft-rs.
+func (m *Message) relaysCommit() bool { return m.Type <= PreVoteResponse && m.Has&MsgCommit != 0 }
 
 // mayRefuse reports whether m is an answer that is not shown to agree.
 func (m *Message) mayRefuse() bool {

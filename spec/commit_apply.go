@@ -7,6 +7,7 @@ package spec
 // it.
 func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	a := m.action
+	// A commit index from before the step is out of date if the step itself can raise it.
 	stepMayCommit := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot)
 	switch {
 	case n <= s.commit.Lo.N:
@@ -22,6 +23,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 
 // checkRestsOnCommit checks a step that requires s to have committed everything up to n.
 func (m *Machine) checkRestsOnCommit(s *server, n uint64, rule *Rule) {
+	// The state machine and the snapshot may survive a restart that resets the commit index.
 	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
 	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.outlivedCommit(s, n):
@@ -55,7 +57,7 @@ func (m *Machine) apply(s *server, a *Action) {
 	// line, or else the server's log.
 	t := Tip{Index: a.Index}
 	if a.Term != 0 {
-		if l, one := s.logs.one(); !one || a.Index <= l.End || l.mayBeLonger() {
+		if l, one := s.logs.one(); !one || a.Index <= l.End || l.mayBeLonger() { // the log may have that index
 			m.claimEntryTerm(s, a.Index, a.Term, ApplyOwnLog)
 		}
 		t.Run = m.Lineage.Find(a.Term)
@@ -70,7 +72,7 @@ func (m *Machine) apply(s *server, a *Action) {
 			m.checkAppliesLogged(s, t, f.Hash)
 		}
 	}
-	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet {
+	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet { // without its term, the entry cannot be looked up
 		m.checkAppliesKind(s, t, &a.Entries[0])
 	}
 	m.AddFact(&f)
@@ -78,14 +80,14 @@ func (m *Machine) apply(s *server, a *Action) {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
 	}
 	s.applied = exactly(a.Index, m.by)
-	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By) // it may load a received snapshot at any time
 }
 
 // checkAppliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety
 // compares each later application with the first.
 func (m *Machine) checkAppliesLogged(s *server, t Tip, hash uint64) {
 	logged := m.contents.at(t)
-	if logged == nil || !logged.fresh {
+	if logged == nil || !logged.fresh { // no line has shown its hash, or it was applied before
 		return
 	}
 	logged.fresh = false
@@ -118,7 +120,8 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 		truth = Unknown
 	}
 	if b := m.breaks(ApplyInOrder, s, truth); b != nil {
-		b.Message = sprintf("server %s applied entry %d; it had applied everything up to %d, and entries are applied once and in order", m.Name(s.id), m.written(n), m.written(s.applied.Lo.N))
+		b.Message = sprintf("server %s applied entry %d; it had applied everything up to %d, and entries are applied once and in order",
+			m.Name(s.id), m.written(n), m.written(s.applied.Lo.N))
 		b.Allowed = sprintf("applying entry %d", m.written(s.applied.Lo.N+1))
 		m.finish(b, sprintf("applies %d", m.written(n)), FieldEntryIndex, FieldApplied)
 	}
@@ -128,7 +131,7 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 // it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
 	if c := &m.action.After; m.ofState && c.Has&HasSnapshot != 0 {
-		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun())
+		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun()) // unless lines are in order, the leader's commit may show later
 	}
 	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
 }
@@ -137,7 +140,7 @@ func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
 func (m *Machine) claimApplied(s *server, n uint64) {
 	m.checkKeepsApplied(s, n, ApplyInOrder, "shows lastApplied")
 	switch {
-	case n <= s.commit.Lo.N:
+	case n <= s.commit.Lo.N: // it is known to be committed
 	case m.outlivedCommit(s, n):
 		s.commitBeforeRestart = n
 		m.decide(ApplyCommitted, Unknown)
@@ -147,7 +150,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 		m.checkRestsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
-	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By) // it may load a received snapshot at any time
 }
 
 // outlivedCommit reports whether a restart without a line may have left the commit index of s below n, where
@@ -156,14 +159,15 @@ func (m *Machine) outlivedCommit(s *server, n uint64) bool {
 	if m.action.Kind == Apply || n <= s.commit.Lo.N {
 		return false
 	}
-	anyStateOnDisk := s.applied.open() && s.commitBeforeRestart == Any
+	anyStateOnDisk := s.applied.open() && s.commitBeforeRestart == Any // as before its first line, or after lost lines
 	return anyStateOnDisk || !m.believes(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
 }
 
 // checkKeepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
 func (m *Machine) checkKeepsApplied(s *server, n uint64, rule *Rule, what string) {
 	if b := m.breaks(rule, s, s.applied.keeps(n)); b != nil {
-		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), what, m.written(n), m.written(s.applied.Lo.N))
+		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back",
+			m.Name(s.id), what, m.written(n), m.written(s.applied.Lo.N))
 		b.Allowed = sprintf("%d or more, until a restart", m.written(s.applied.Lo.N))
 		m.finish(b, sprintf("%s %d", what, m.written(n)), FieldApplied, FieldSnapshotIndex)
 	}
@@ -183,8 +187,9 @@ func (m *Machine) replayClientReply(s *server, a *Action) {
 	if a.Term != 0 {
 		t := Tip{a.Index, m.Lineage.Find(a.Term)}
 		r := m.Lineage.Run(t.Run)
-		unplaced := t.Run == 0 || r.Rooted && a.Index < r.Low // that term has no such entry for an invariant to compare
-		if l, one := s.logs.one(); unplaced && one && a.Index <= l.End {
+		// An invariant compares the entry with other commits. If its term has no such entry, only the log of s can refute it.
+		termLacksEntry := t.Run == 0 || r.Rooted && a.Index < r.Low // the term has no known entries, or they begin later
+		if l, one := s.logs.one(); termLacksEntry && one && a.Index <= l.End {
 			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
 		}
 		if t.Run == 0 && !m.quiet { // this line is the first to show an entry of that term
@@ -196,6 +201,7 @@ func (m *Machine) replayClientReply(s *server, a *Action) {
 
 // checkRepliesBeforeCommit checks a reply which promises only that s has an entry, as with Kafka's acks=1.
 func (m *Machine) checkRepliesBeforeCommit(s *server, index uint64) {
+	// Such a reply can break the rule, but never verifies it.
 	if b := m.breaks(AckImpliesCommitted, s, m.mayReach(s, index).And(Unknown)); b != nil {
 		b.Message = sprintf("server %s told a client that it has entry %d; its log ends at %s", m.Name(s.id), m.written(index), m.logsText(&s.logs))
 		b.Allowed = "appending the entry first"
@@ -215,7 +221,8 @@ func (m *Machine) checkAfterOwnCommit(s *server, rule *Rule, what string) {
 		}
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
-		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, what, m.written(s.commit.Lo.N))
+		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d",
+			m.Name(s.id), s.term.Lo.N, what, m.written(s.commit.Lo.N))
 		b.Allowed = "waiting until the first entry of its own term is committed"
 		m.finish(b, what, FieldAction, FieldRole, FieldTerm, FieldCommit)
 	}

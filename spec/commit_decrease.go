@@ -22,7 +22,7 @@ func (f *fall) noteRequest(n uint64) {
 func leastCommit(msg *Message) uint64 {
 	switch {
 	case msg.Type == HeartbeatRequest && msg.Has&MsgCommit == 0:
-		return Any
+		return Any // it leaves the commit index alone
 	case msg.Type == HeartbeatRequest:
 		return msg.Commit
 	}
@@ -47,7 +47,7 @@ func (f *fall) noteCommit(n uint64) {
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
-	countsOnce := m.impliesMessages() && !s.answeredLate() && actsAsLeader
+	countsOnce := m.impliesMessages() && !s.answeredLate() && actsAsLeader // no late answer makes this leader count anew
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}

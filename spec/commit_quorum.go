@@ -18,10 +18,10 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 	if l, one := s.logs.one(); one && l.End < first && s.logShownAt == m.ref {
 		return Fails // it has no entry of its own term yet
 	}
-	if s.anyAnswer {
+	if s.anyAnswer { // acknowledgements may have arrived without lines
 		return Unknown
 	}
-	if e := m.changeWithoutQuorum(s, s.holders); e != nil && e.tip.Index <= n {
+	if e := m.changeWithoutQuorum(s, s.holders); e != nil && e.tip.Index <= n { // the voters from before e must agree too
 		return Fails
 	}
 	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
@@ -40,7 +40,7 @@ func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
 }
 
 // formerVoters returns the configuration before the last change of leader s, and the index of that change. It returns nil unless
-// they may still commit; see [Profile.CountsByFormerConfig]. A commit counts an entry of the leader's term, and that
+// those voters may still commit; see [Profile.CountsByFormerConfig]. A commit counts an entry of the leader's term, and that
 // entry must not come after the change.
 func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 	change := &s.lastConfigEntry
@@ -48,7 +48,7 @@ func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 		return nil, 0
 	}
 	term, isKnown := m.Lineage.Term(change.tip)
-	if isKnown && term < s.term.Lo.N || m.mayHold(s, change.tip) == Fails {
+	if isKnown && term < s.term.Lo.N || m.mayHold(s, change.tip) == Fails { // the change is an earlier leader's, or was removed
 		return nil, 0
 	}
 	return m.Group.ConfigOf(change.before), change.tip.Index
@@ -56,7 +56,7 @@ func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 
 // firstOwn is the index of the first entry of the current term of s; 0 if it is not known.
 func (m *Machine) firstOwn(s *server) uint64 {
-	if r := m.Lineage.Run(m.Lineage.Find(s.term.Lo.N)); r.Rooted {
+	if r := m.Lineage.Run(m.Lineage.Find(s.term.Lo.N)); r.Rooted { // it is known where the entries of that term begin
 		return r.Low
 	}
 	return 0
@@ -68,13 +68,13 @@ func (m *Machine) countAcknowledgements(s *server) {
 	if !s.roles.has(Leader) {
 		return
 	}
-	if m.mayCountAgain(s) {
+	if m.mayCountAgain(s) { // a new count may end as low as its first own entry
 		s.commitFall.floor = min(s.commitFall.floor, max(m.firstOwn(s), 1))
 	}
 	s.recordLeadership()
 	limit := Any
 	if e := m.changeWithoutQuorum(s, s.holders); e != nil {
-		limit = e.tip.Index - 1
+		limit = e.tip.Index - 1 // the voters from before e have not agreed to e
 	}
 	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
 	countBy := func(c *Config) bool {
@@ -95,15 +95,15 @@ func (m *Machine) countAcknowledgements(s *server) {
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
 	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstOwn(s) {
 		s.allowCountedCommit(min(agreed.N, upTo), agreed.By)
-		s.noteOthersHold(s.agreedIn(c, s.id).N)
+		s.noteOthersHold(s.agreedIn(c, s.id).N) // a commit beyond this needs the leader's own copy
 	}
 }
 
 // agreedIn is [server.agreed] for a configuration. In a joint one, the set that lags most decides.
-func (s *server) agreedIn(c *Config, without ID) Bound {
+func (s *server) agreedIn(c *Config, excluded ID) Bound {
 	agreed := Bound{N: Any}
 	for q := range c.Quorums {
-		if k := s.agreed(&c.Quorums[q], without); k.N < agreed.N {
+		if k := s.agreed(&c.Quorums[q], excluded); k.N < agreed.N {
 			agreed = k
 		}
 	}
@@ -111,8 +111,8 @@ func (s *server) agreedIn(c *Config, without ID) Bound {
 }
 
 // agreed is the highest index that a majority of a set of voters may hold, and the line
-// that shows it. The copy of the server without does not count.
-func (s *server) agreed(voters *Set, without ID) (best Bound) {
+// that shows it. The copy on the excluded server does not count; Nil excludes nobody.
+func (s *server) agreed(voters *Set, excluded ID) (best Bound) {
 	// Try each voter's index. For 9, 7 and 4, the highest that two of the three hold is 7.
 	for id := range s.match {
 		k := s.match[id].Hi
@@ -120,7 +120,7 @@ func (s *server) agreed(voters *Set, without ID) (best Bound) {
 			continue
 		}
 		held := s.holders(k.N)
-		held.Remove(without)
+		held.Remove(excluded)
 		if 2*voters.Both(held) > voters.Len() {
 			best = k
 		}

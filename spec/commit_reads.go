@@ -23,8 +23,8 @@ type beganRead struct {
 	by           Mark
 	acknowledged Bound
 	answered     Bound
-	term         uint64 // the reader's
-	overtaken    Bound  // if the reader was leader: the highest index that a later leader had committed
+	term         uint64 // the term of the server that has the read
+	overtaken    Bound  // if that server was leader: the highest index that a later leader had committed
 }
 
 // beginRead replays the arrival of a client's read at s.
@@ -50,10 +50,11 @@ func (m *Machine) readBeginsNow(s *server) beganRead {
 // committedAfter returns the highest index that is known to be committed in a later term than that of s.
 func (m *Machine) committedAfter(s *server) (highest Bound) {
 	for _, o := range m.servers {
+		// Skip a later term that s itself leads: then nobody has replaced s.
 		if o == nil || o.term.Lo.N <= s.term.Lo.N || m.leaderOf(o.term.Lo.N) == s.id {
 			continue
 		}
-		if first := m.firstOwn(o); first != 0 && o.commit.Lo.N >= first {
+		if first := m.firstOwn(o); first != 0 && o.commit.Lo.N >= first { // an entry of that later term is committed
 			highest.raise(o.commit.Lo.N, o.commit.Lo.By)
 		}
 	}
@@ -67,7 +68,7 @@ func (m *Machine) read(s *server, a *Action) {
 	key := readKey{s.id, a.ReadID}
 	began, known := m.reads.waiting[key]
 	delete(m.reads.waiting, key)
-	// In a whole run, the beginning of a read would have a line of its own.
+	// If every step has a line, a read without a line for its beginning begins here.
 	isOneStep := !known && a.ReadID == 0 && m.Group.WholeRun
 	if isOneStep {
 		began = m.readBeginsNow(s)
@@ -80,38 +81,40 @@ func (m *Machine) read(s *server, a *Action) {
 	if !known {
 		m.noteAssumption("fresh-reads")
 	}
-	if !m.quiet {
+	if !m.quiet { // a faulty answer demands nothing of later reads
 		m.reads.answered.raise(a.Index, m.by)
 	}
 }
 
 // checkReadsFresh checks that the answer to a read reflects all that clients had learned when the read began.
 func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
-	missed := began.acknowledged
+	// There are three indexes to reflect. Take the first that the answer misses, or else the highest.
+	required := began.acknowledged
 	how := "had acknowledged %d to a client"
-	if reflects(s, a, missed.N) != Fails && a.Index != 0 && began.answered.N > missed.N {
-		missed = began.answered
+	if reflects(s, a, required.N) != Fails && a.Index != 0 && began.answered.N > required.N {
+		required = began.answered
 		how = "had answered a read from index %d"
 	}
 	stillLeads := s.role == Leader && s.term.Lo.N == began.term
-	if stillLeads && reflects(s, a, missed.N) != Fails && began.overtaken.N > missed.N {
-		missed = began.overtaken
+	if stillLeads && reflects(s, a, required.N) != Fails && began.overtaken.N > required.N {
+		required = began.overtaken
 		how = "had committed %d in a later term"
 	}
-	b := m.breaks(readIsFresh, s, reflects(s, a, missed.N))
+	b := m.breaks(readIsFresh, s, reflects(s, a, required.N))
 	if b == nil {
 		return
 	}
 	from := sprintf("from index %d", m.written(a.Index))
 	if a.Index == 0 {
-		from = sprintf("without having committed %d", m.written(missed.N))
+		from = sprintf("without having committed %d", m.written(required.N))
 	}
-	b.Message = sprintf("server %s answered a read %s; before that read began, %s "+how, m.Name(s.id), from, m.Name(missed.By.server()), missed.N)
-	m.because(b, missed.By, sprintf("index %d", m.written(missed.N)))
+	b.Message = sprintf("server %s answered a read %s; before that read began, %s "+how,
+		m.Name(s.id), from, m.Name(required.By.server()), required.N)
+	m.because(b, required.By, sprintf("index %d", m.written(required.N)))
 	m.Because(b, began.by.Ref, s.id, "receives the read")
-	b.Allowed = sprintf("an answer from index %d or later, or none", m.written(missed.N))
+	b.Allowed = sprintf("an answer from index %d or later, or none", m.written(required.N))
 	b.Help = "a leader must hear from a majority after the read has begun, or hold a lease (thesis §6.4)"
-	if m.Group.Apart && missed.By.server() != s.id { // only clocks order the lines of different logs
+	if m.Group.Apart && required.By.server() != s.id { // only clocks order the lines of different logs
 		b.Doubt("the clocks of the two servers differ, and the read began earlier")
 	}
 	if began.by.Ref == m.ref {

@@ -16,7 +16,8 @@ func (m *Machine) checkCommitsSigned(s *server, n uint64) {
 		return
 	}
 	if b := m.breaks(SignedCommit, s, Is(n <= s.committableIndex)); b != nil {
-		b.Message = sprintf("leader %s committed %d; the last signature up to there is at %d", m.Name(s.id), m.written(n), m.written(s.committableIndex))
+		b.Message = sprintf("leader %s committed %d; the last signature up to there is at %d",
+			m.Name(s.id), m.written(n), m.written(s.committableIndex))
 		b.Allowed = sprintf("a commit index of at most %d", m.written(s.committableIndex))
 		m.finish(b, sprintf("commits %d", m.written(n)), FieldCommit, FieldLastIndex)
 	}
@@ -26,7 +27,8 @@ func (m *Machine) checkCommitsSigned(s *server, n uint64) {
 func (m *Machine) checkOffersSigned(s *server, msg *Message) {
 	if m.showsCommittable() && msg.LogIndex != s.committableIndex {
 		if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
-			b.Message = sprintf("server %s asked for votes with the signature at %d; the last one in its log is at %d", m.Name(s.id), m.written(msg.LogIndex), m.written(s.committableIndex))
+			b.Message = sprintf("server %s asked for votes with the signature at %d; the last one in its log is at %d",
+				m.Name(s.id), m.written(msg.LogIndex), m.written(s.committableIndex))
 			b.Allowed = sprintf("a request with %d", m.written(s.committableIndex))
 			m.finish(b, "asks for a vote", FieldMessageIndex, FieldLastIndex)
 		}

@@ -3,7 +3,9 @@ package spec
 import "slices"
 
 // This file tracks which configuration each server uses, and checks that it changes by one voter or through a joint configuration
-// (Raft §6, thesis §4).
+// (Raft §6, thesis §4). A configuration becomes known in three ways: a line shows it in force ([Machine.claimConfig]), a line shows
+// the write of its entry ([Machine.noteConfigWritten]), or the log gains or loses a known entry ([Machine.followConfig]).
+// Configuration 0 is unknown.
 
 // claimConfig checks the configuration that a line shows to be in force, and reports whether it has changed.
 func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
@@ -15,7 +17,8 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	}
 	changed = s.config() != c.Config
 	if changed {
-		m.checkFollowsByStep(s, m.Group.ConfigOf(s.config()), m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
+		isDirect := m.believes(ShowsConfig) && !m.mayHaveSkippedConfigs(s, c)
+		m.checkFollowsByStep(s, m.Group.ConfigOf(s.config()), m.Group.ConfigOf(c.Config), isDirect)
 		showsEachChange := !m.ofState || s.leads() // the state of a follower may skip some
 		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
 			m.noteAssumption("joint-given-up")
@@ -25,23 +28,24 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	s.configs[onLine] = c.Config
 	s.configAppliedAt = 0
 	s.configAt = m.ref
-	k := m.trail(c.Config)
-	k.shown, k.used = m.ref, true
+	trail := m.trail(c.Config)
+	trail.shown, trail.used = m.ref, true
 	return changed
 }
 
 // noteConfigWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
 // implementation waits until it is applied.
 func (m *Machine) noteConfigWritten(s *server, e *Entry) {
-	k := m.trail(e.Config)
-	if !k.known && e.Index != 0 {
-		k.known = true
-		if inForceBefore := k.shown != 0 && !m.Group.Profile.ConfigOnApply; !inForceBefore {
-			k.index = e.Index
+	trail := m.trail(e.Config)
+	if !trail.known && e.Index != 0 {
+		trail.known = true
+		// A configuration that was in force before this entry is older than the entry.
+		if inForceBefore := trail.shown != 0 && !m.Group.Profile.ConfigOnApply; !inForceBefore {
+			trail.index = e.Index
 		}
 	}
-	k.shown = m.ref
-	if m.Group.Profile.ConfigOnApply || e.Config == 0 && m.action.shows(HasConfig) {
+	trail.shown = m.ref
+	if m.Group.Profile.ConfigOnApply || e.Config == 0 && m.action.shows(HasConfig) { // it counts later, or claimConfig takes it from this line
 		return
 	}
 	if e.Config == 0 || m.action.Flags&Tentative != 0 { // the line hides the voters, or the entry may be dropped
@@ -81,10 +85,11 @@ func (m *Machine) followConfig(s *server) {
 	}
 	e, has := m.latestConfigEntry(s)
 	kept := m.mayHold(s, Tip{s.configIndex, s.configRun})
+	// If the term of the entry is not known, the entry counts as kept until the log is too short for it.
 	stillThere := kept == Holds || kept == Unknown && s.configRun == 0
 	switch {
 	case stillThere && e.tip.Index <= s.configIndex: // nothing newer is in the log
-	case has == Holds:
+	case has == Holds: // the last configuration entry of the log is known
 		s.configs[onLine] = e.config
 		s.configIndex = e.tip.Index
 		s.configRun = e.tip.Run
@@ -96,24 +101,27 @@ func (m *Machine) followConfig(s *server) {
 }
 
 // checkFollowsByStep checks that a configuration of s follows an old one by one voter, or through a
-// joint one. sure is false if there may have been others between them.
-func (m *Machine) checkFollowsByStep(s *server, old, next *Config, sure bool) {
+// joint one. isDirect is false if there may have been others between them.
+func (m *Machine) checkFollowsByStep(s *server, old, next *Config, isDirect bool) {
 	if old == nil || next == nil || m.Group.Profile.UncheckedConfigs {
 		return
 	}
-	if b := m.breaks(SingleStepOrJoint, s, singleStep(old, next).unless(!sure)); b != nil {
-		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration", m.Name(s.id), m.configText(old), m.configText(next))
+	if b := m.breaks(SingleStepOrJoint, s, singleStep(old, next).unless(!isDirect)); b != nil {
+		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration",
+			m.Name(s.id), m.configText(old), m.configText(next))
 		m.because(b, s.configSince, "configuration "+m.configText(old))
 		b.Allowed = sprintf("one voter more or less than %s, or a joint configuration with it", m.configText(old))
 		m.finish(b, "shows configuration "+m.configText(next), FieldConfig)
 	}
 }
 
-// mayHavePassed reports whether s may have had other configurations between the known one and the one in c. That is
+// mayHaveSkippedConfigs reports whether s may have had other configurations between the known one and the one in c. That is
 // possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
-func (m *Machine) mayHavePassed(s *server, c *State) bool {
+func (m *Machine) mayHaveSkippedConfigs(s *server, c *State) bool {
 	switch {
-	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly(), s.configLags:
+	case s.snapshot.offered.Type != NoMessage, // a snapshot may cover several changes
+		s.anyRequest, m.electionsOnly(), // entries may have arrived without a line
+		s.configLags: // it may catch up with its log in one step
 		return true
 	case m.ofState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
 		return true
@@ -126,16 +134,17 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 // checkOneAtATime checks that an earlier change is committed.
 func (m *Machine) checkOneAtATime(s *server, e *configEntry) {
 	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
-		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), m.written(s.commit.Lo.N))
+		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d",
+			m.Name(s.id), m.TipText(e.tip), m.written(s.commit.Lo.N))
 		m.Because(b, e.ref, s.id, "appends configuration "+m.configText(m.Group.ConfigOf(e.config)))
 		b.Allowed = sprintf("waiting until %d is committed", m.written(e.tip.Index))
 		m.finish(b, "proposes a configuration", FieldAction, FieldCommit, FieldConfig)
 	}
 }
 
-// becauseConfig adds the line that changed the configuration of s, if few was a quorum before that change.
-func (m *Machine) becauseConfig(b *Breach, s *server, few Set) {
-	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(few) {
+// becauseConfig adds the line that changed the configuration of s, if agreed was a quorum before that change.
+func (m *Machine) becauseConfig(b *Breach, s *server, agreed Set) {
+	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(agreed) {
 		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.config())))
 	}
 }
@@ -157,22 +166,22 @@ func singleStep(old, next *Config) Truth {
 // inForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may
 // be missing and this line shows none, it also tests those shown anywhere since. It returns Holds if one passes, and
 // Unknown if the configuration is not known.
-func (m *Machine) inForce(s *server, is func(*Config) bool) Truth {
+func (m *Machine) inForce(s *server, passes func(*Config) bool) Truth {
 	for i, id := range s.configs {
-		if i == onLine && id == s.configs[beforeLine] {
+		if i == onLine && id == s.configs[beforeLine] { // the line has not changed it
 			break
 		}
 		c := m.Group.ConfigOf(id)
 		if c == nil || len(c.Quorums) == 0 {
 			return Unknown
 		}
-		if is(c) {
+		if passes(c) {
 			return Holds
 		}
 	}
 	if m.reading != NothingMissing && !m.showsOwnConfig() {
 		for id := range m.configs {
-			if id > 0 && m.configs[id].shown > m.configuredAt && is(m.Group.ConfigOf(ConfigID(id))) {
+			if id > 0 && m.configs[id].shown > m.configuredAt && passes(m.Group.ConfigOf(ConfigID(id))) {
 				return Holds
 			}
 		}

@@ -27,7 +27,7 @@ type configEntry struct {
 	tip    Tip
 	config ConfigID
 	ref    Ref
-	by     ID
+	by     ID       // the server of that line
 	before ConfigID // what its leader had until then; 0 if that is not known
 }
 
@@ -36,6 +36,7 @@ const maxConfigEntries = 32
 
 // noteConfigEntry records the configuration of an entry, unless that entry is known.
 func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
+	// m.changes is sorted, the highest index first.
 	i := 0
 	for ; i < len(m.changes) && m.changes[i].tip.Index >= t.Index; i++ {
 		if m.changes[i].tip == t {
@@ -43,7 +44,7 @@ func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
 		}
 	}
 	e := configEntry{tip: t, config: c, ref: m.ref, by: by}
-	if a := m.action; a != nil && (a.Kind == ChangeConfiguration || a.Kind == ClientRequest) {
+	if a := m.action; a != nil && (a.Kind == ChangeConfiguration || a.Kind == ClientRequest) { // a leader creates the entry now
 		e.before = m.server(by).configs[beforeLine]
 	}
 	m.changes = slices.Insert(m.changes, i, e)
@@ -75,7 +76,7 @@ func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
 		}
 		e = older
 	}
-	if t := m.trail(e.config); t.known && t.index == 0 {
+	if t := m.trail(e.config); t.known && t.index == 0 { // the configuration predates all entries in the trace
 		return nil
 	}
 	return &e

@@ -6,7 +6,10 @@ import "slices"
 // is the entry point.
 //
 // A trace rarely shows the kind of every entry. So a log has an opaque prefix, which may hide configurations, and a rest in which
-// all are known. The server's base configuration stands for that prefix, and counts until a known entry replaces it.
+// all are known. The server's base configuration, s.founding, stands for that prefix, and counts until a known entry replaces it.
+//
+// Each term's [Run] has the borders: the kinds of the entries after untold, up to told, are known. If a trace begins with a leader
+// that wins with 5 entries and then appends the commands 6 and 7, untold is 5 and told is 7.
 
 // founding is the base configuration of a server: the one before the entries whose kinds are known.
 type founding struct {
@@ -34,22 +37,22 @@ func (m *Machine) noteEntryKind(e *Entry) {
 	}
 	r := m.Lineage.Run(id)
 	switch {
-	case !placed || !r.watched || e.Index <= r.told:
-	case e.Kind != UnknownEntry && e.Index == r.told+1:
+	case !placed || !r.watched || e.Index <= r.told: // it cannot extend the known entries
+	case e.Kind != UnknownEntry && e.Index == r.told+1: // it comes right after them
 		r.told = e.Index
-	case m.ofState: // a tail has left a gap
+	case m.ofState: // a state shows only the last entries, so the skipped ones become opaque
 		r.untold, r.told = e.Index-1, e.Index
-	case m.promisesChanges():
+	case m.promisesChanges(): // a configuration among the skipped entries would have had a line
 		r.told = e.Index
 		r.byPromise = true
 	}
 }
 
-// promisesChanges reports whether an entry is no configuration unless a line says so. A header without a list of its own
-// makes that promise too, perhaps unawares. It does not promise receipts.
+// promisesChanges reports whether every configuration entry has a line that calls it one.
 func (m *Machine) promisesChanges() bool { return m.promisesProposedChanges() && !m.tracksProposals() }
 
-// promisesProposedChanges is that promise for all entries but one that leaves a joint configuration.
+// promisesProposedChanges is that promise for all entries but one that leaves a joint configuration. ShowsConfigLog alone is not
+// enough: a header that does not list what it shows promises that by default, perhaps unawares. The default lacks ShowsReceives.
 func (m *Machine) promisesProposedChanges() bool {
 	return m.believes(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange
 }
@@ -74,16 +77,18 @@ func (m *Machine) checkConfigHasCause(s *server, c *State) {
 	knowsNoEntry := len(m.changes) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
 	if isUnchanged && m.Group.Profile.ConfigOnApply && knowsNoEntry {
 		s.founding.tip, s.founding.by, s.unexplainedConfig = l.Base, m.by, Mark{}
-		m.reportConfig(s, Unknown, m.by)
+		m.decideConfigFromLog(s, Unknown, m.by)
 		return
 	}
+	// Compare the configuration with the log that the line shows, or else with each log that s may have.
 	truth := Unknown
 	switch {
 	case !logIsShown:
-		truth = m.lateLogsHaveConfig(s, c.Config)
+		truth = m.possibleLogsHaveConfig(s, c.Config)
 	case !l.mayBeShorter():
 		truth = m.logHasConfig(s, l.Base, c.Config)
 	}
+	// If that decides nothing, keep what the configuration says about the trace and the log.
 	changed := s.configSince.Ref == m.ref && s.configWas != 0
 	startsEmpty := m.by.kind() == Restart && logIsShown && l.End == 0 // whoever starts it names its configuration
 	needsEntry := changed && !startsEmpty
@@ -92,18 +97,18 @@ func (m *Machine) checkConfigHasCause(s *server, c *State) {
 	}
 	s.unexplainedConfig = Mark{}
 	switch {
-	case truth == Unknown && logIsShown:
+	case truth == Unknown && logIsShown: // the opaque prefix may explain it
 		m.setBaseConfig(s, l.Base, m.by)
-	case truth == Unknown:
+	case truth == Unknown: // check it when a line shows the log
 		s.unexplainedConfig = m.by
 	}
 	// The storage may record a write before the server has looked at the entries, and a snapshot may not be loaded yet.
 	mayLag := m.action.Kind == Observe && m.action.Flags&(Persisting|Durable) != 0 || s.snapshot.loading
-	m.reportConfig(s, truth.unless(mayLag), m.by)
+	m.decideConfigFromLog(s, truth.unless(mayLag), m.by)
 }
 
-// lateLogsHaveConfig is [Machine.logHasConfig] for all logs that s may have by now.
-func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
+// possibleLogsHaveConfig is [Machine.logHasConfig] for all logs that s may have by now.
+func (m *Machine) possibleLogsHaveConfig(s *server, c ConfigID) Truth {
 	logs := m.logsAfterPending(s)
 	return logs.is(func(l *Log) Truth {
 		if !l.exact() {
@@ -113,9 +118,9 @@ func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
 	})
 }
 
-// settleConfig returns to a configuration that s showed while its log was open, now that a line shows the log. The log
+// checkDeferredConfig returns to a configuration that s showed while its log was uncertain, now that a line shows the log. The log
 // may have moved on meanwhile, so any entry of any log explains the configuration.
-func (m *Machine) settleConfig(s *server) {
+func (m *Machine) checkDeferredConfig(s *server) {
 	by, config := s.unexplainedConfig, s.config()
 	l, one := s.logs.one()
 	if !one || !l.whole() {
@@ -126,11 +131,11 @@ func (m *Machine) settleConfig(s *server) {
 	if config == 0 || hasCause || s.snapshot.loading { // a snapshot brings its own configuration
 		return
 	}
-	if s.founding.config == 0 && len(m.changes) == 0 && m.opaquePrefix(l.Base) == 0 {
+	if s.founding.config == 0 && len(m.changes) == 0 && m.opaquePrefix(l.Base) == 0 { // no entry can have brought it, so s began with it
 		m.setBaseConfig(s, l.Base, by)
 		return
 	}
-	m.reportConfig(s, m.logHasConfig(s, l.Base, config), by)
+	m.decideConfigFromLog(s, m.logHasConfig(s, l.Base, config), by)
 }
 
 // hasEntryFor reports whether an entry of any log has the voters of a configuration.
@@ -138,8 +143,8 @@ func (m *Machine) hasEntryFor(c ConfigID) bool {
 	return slices.ContainsFunc(m.changes, func(e configEntry) bool { return m.sameVoters(e.config, c) })
 }
 
-// setBaseConfig takes the configuration of s as that of the part of its log about which nothing is known, unless an entry after
-// that part is a configuration. A server that waits to be added may have none.
+// setBaseConfig lets the present configuration of s stand for the opaque prefix of its log, unless a configuration entry follows that
+// prefix. The empty configuration of a server that waits to be added is no base.
 func (m *Machine) setBaseConfig(s *server, log Tip, by Mark) {
 	opaque := m.opaquePrefix(log)
 	tip, known := m.Lineage.At(log, opaque)
@@ -179,7 +184,7 @@ func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEn
 			return e, false
 		}
 	}
-	return nil, len(m.changes) < maxConfigEntries
+	return nil, len(m.changes) < maxConfigEntries // a full list may have dropped some
 }
 
 // entryForConfig searches a log after an index for the entry that decides whether a server may use configuration c. That is the
@@ -221,11 +226,12 @@ func (m *Machine) cameWithSnapshot(s *server, c ConfigID) Truth {
 		return Fails
 	}
 	hasIt := slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && m.sameVoters(o.founding.config, c) })
-	return Is(hasIt).unless(m.leader == Nil || m.server(m.leader).founding.config == 0)
+	leadersBaseUnknown := m.leader == Nil || m.server(m.leader).founding.config == 0
+	return Is(hasIt).unless(leadersBaseUnknown)
 }
 
-// reportConfig decides whether the configuration of s has a cause. by is the line that showed it.
-func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
+// decideConfigFromLog counts whether the log of s explains its configuration, and reports it if not. by is the line that showed it.
+func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
 	if truth != Fails && len(m.changes) == 0 && s.configWas == 0 {
 		return // members that never change give the rule nothing to check
 	}

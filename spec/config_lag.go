@@ -6,10 +6,13 @@ import "slices"
 // configuration of a server then lags behind its log. This file checks that it only moves forwards, and that it lags by one change at
 // most when the server counts a quorum. A server that still uses {a b c} while its log has {a b c d} and {a b c d e} could win with
 // {a b}, which does not overlap the majority {c d e}.
+//
+// The first half of the file is for traces that show configuration entries. The second, from [proposedChange] on, infers them.
+// A change is "turned down" if the state machine refuses its committed entry, so that it never takes effect.
 
-// appliesInOrder checks that the new configuration of s comes after its previous one in its log. It returns the lowest index
+// checkConfigMovesForward checks that the new configuration of s comes after its previous one in its log. It returns the lowest index
 // that the entry may have; 0 if that is not known.
-func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
+func (m *Machine) checkConfigMovesForward(s *server, c ConfigID) uint64 {
 	logs := m.logsAfterPending(s)
 	l, one := logs.one()
 	if !one || !l.whole() || m.sameVoters(s.configWas, c) {
@@ -18,6 +21,7 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 	if s.configIndex == 0 && m.leavesBootstrapConfig(s, l.Base) {
 		s.configIndex = s.founding.tip.Index
 	}
+	// If s has shown no configuration before, c may be the one that it started with, which needs no entry.
 	mayBeFirst := s.configWas == 0 && (s.founding.config == 0 || m.sameVoters(s.founding.config, c))
 	log, known := l.Base, true
 	if a := m.action; a.Kind == ClientRequest && len(a.Entries) > 0 && a.Entries[0].Index > s.commit.Hi.N {
@@ -35,8 +39,12 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 			return e.tip.Index
 		}
 	}
-	hadIt := m.hasEntryFor(c) || m.sameVoters(s.founding.config, c) // M05 reports any other
-	if b := m.breaks(configMovesForward, s, Fails.unless(!hadIt || s.configIndex == 0 || !m.believes(ShowsRestart))); b != nil {
+	// No later entry has c, so s seems to have gone back.
+	isEarlierConfig := m.hasEntryFor(c) || m.sameVoters(s.founding.config, c)
+	isUncertain := !isEarlierConfig || // the rule configFromLog reports that
+		s.configIndex == 0 || // it is not known how far s had applied
+		!m.believes(ShowsRestart) // after an unseen restart, it applies its log again
+	if b := m.breaks(configMovesForward, s, Fails.unless(isUncertain)); b != nil {
 		was, now := m.configText(m.Group.ConfigOf(s.configWas)), m.configText(m.Group.ConfigOf(c))
 		b.Message = sprintf("server %s went back from configuration %s to %s; it has applied entry %d, and no later one in its log has those voters",
 			m.Name(s.id), was, now, m.written(s.configIndex))
@@ -55,8 +63,8 @@ func (m *Machine) leavesBootstrapConfig(s *server, log Tip) bool {
 	return isBootstrapped && m.baseConfigCovers(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
 }
 
-// unapplied returns the changes of the voters in a log that s cannot have applied if it uses c, the last one first.
-func (m *Machine) unapplied(s *server, log Tip, c *Config) (changes []configEntry) {
+// unappliedChanges returns the changes of the voters in a log that s cannot have applied if it uses c, the last one first.
+func (m *Machine) unappliedChanges(s *server, log Tip, c *Config) (changes []configEntry) {
 	entries, _ := m.configsAfter(log, m.opaquePrefix(log))
 	// Only a committed change can have been turned down. A leader may have had the copies to commit more than its line shows.
 	decided := max(s.commit.Hi.N, s.commitBeforeRestart)
@@ -65,10 +73,11 @@ func (m *Machine) unapplied(s *server, log Tip, c *Config) (changes []configEntr
 	}
 	for _, e := range entries {
 		voters := m.Group.ConfigOf(e.config)
-		isUsed, mayBeCommitted := voters.within(c) && c.within(voters), e.tip.Index <= max(s.commit.Hi.N, s.commitBeforeRestart)
+		isUsed := voters.within(c) && c.within(voters)
+		mayBeCommitted := e.tip.Index <= max(s.commit.Hi.N, s.commitBeforeRestart)
 		mayBeTurnedDown := !m.trail(e.config).used && e.tip.Index <= max(decided, m.MaxCommit)
 		repeats := len(changes) > 0 && m.sameVoters(changes[len(changes)-1].config, e.config)
-		if isUsed && mayBeCommitted {
+		if isUsed && mayBeCommitted { // s may have applied its log up to here
 			break
 		}
 		if !isUsed && !mayBeTurnedDown && !repeats {
@@ -78,7 +87,8 @@ func (m *Machine) unapplied(s *server, log Tip, c *Config) (changes []configEntr
 	return changes
 }
 
-// checkCountsOneBehind checks the configuration with which s counts a quorum for its log up to an index.
+// checkCountsOneBehind checks that s, which counts a quorum for its log up to an index, has applied all changes in that part but one.
+// It skips a server that has just applied a configuration which no line has shown yet.
 func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
 	if len(m.changes) < 2 || !m.Group.Profile.ConfigOnApply || s.configAppliedAt != 0 {
 		return
@@ -89,7 +99,7 @@ func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
 	}
 	var changes []configEntry
 	truth := m.inForce(s, func(c *Config) bool {
-		changes = m.unapplied(s, log, c)
+		changes = m.unappliedChanges(s, log, c)
 		return len(changes) < 2
 	})
 	if b := m.breaks(configOneBehind, s, truth); b != nil {
@@ -108,12 +118,13 @@ func (m *Machine) lastOneBehind(s *server, c *Config) uint64 {
 	if !m.Group.Profile.ConfigOnApply || !one || s.configAppliedAt != 0 {
 		return Any
 	}
-	if changes := m.unapplied(s, l.Base, c); len(changes) >= 2 {
+	if changes := m.unappliedChanges(s, l.Base, c); len(changes) >= 2 {
 		return changes[len(changes)-2].tip.Index - 1
 	}
 	return Any
 }
 
+// explainLag words the breach of a server that counts by the configuration used, while its log has next and last.
 func (m *Machine) explainLag(b *Breach, what string, used, next, last ConfigID) {
 	text := func(c ConfigID) string { return m.configText(m.Group.ConfigOf(c)) }
 	b.Message = sprintf("server %s %s under configuration %s; its log already has the changes to %s and to %s, whose quorums need not overlap its own",
@@ -122,14 +133,14 @@ func (m *Machine) explainLag(b *Breach, what string, used, next, last ConfigID) 
 }
 
 // proposedChange is a configuration entry that no line shows, as in the traces of etcd's raft. Its leader shows the voters from
-// before it when it proposes the entry, and those from after it when it applies it.
+// before it when it proposes the entry, and the new voters when it applies it.
 type proposedChange struct {
 	lowest   uint64   // the entry is at this index or later
 	tip      Tip      // and at this one or earlier
 	from, to ConfigID // to is 0 until its leader has applied it with other voters
 	by       Mark
 
-	// A server with the entry has won an election under an older configuration than from. It is 0 if none has.
+	// outdated is a configuration older than from, under which a server with this entry has won at wonBy. It is 0 if none has.
 	outdated ConfigID
 	wonBy    Mark
 }
@@ -150,7 +161,7 @@ func (m *Machine) noteProposal(s *server, lowest uint64) {
 func (m *Machine) applyProposal(s *server) {
 	for i := range slices.Backward(m.proposed) {
 		p := &m.proposed[i]
-		if p.by.server() != s.id || p.lowest > s.commit.Lo.N {
+		if p.by.server() != s.id || p.lowest > s.commit.Lo.N { // look for its own last proposal that may be committed
 			continue
 		}
 		isThatChange := s.leadsTerm(m.Lineage.Run(p.tip.Run).Term) && p.to == 0 && p.from == s.configWas
@@ -162,8 +173,8 @@ func (m *Machine) applyProposal(s *server) {
 	}
 }
 
-// twoBehind returns the proposed changes in the log of s before which there is another that s has not applied.
-func (m *Machine) twoBehind(s *server) (changes []*proposedChange) {
+// changesTwoAhead returns the proposed changes in the log of s before which there is another that s has not applied.
+func (m *Machine) changesTwoAhead(s *server) (changes []*proposedChange) {
 	if len(m.proposed) == 0 || !m.action.shows(HasCommit) || !m.action.shows(HasConfig) {
 		return nil
 	}
@@ -179,7 +190,7 @@ func (m *Machine) twoBehind(s *server) (changes []*proposedChange) {
 
 // checkCampaignsOneBehind records a [Hazard] if s begins an election that it must not win.
 func (m *Machine) checkCampaignsOneBehind(s *server) {
-	if changes := m.twoBehind(s); changes != nil {
+	if changes := m.changesTwoAhead(s); changes != nil {
 		m.noteHazard("outdated-configuration", "server %s campaigns under configuration %s, although its log has the change to %s and another after it",
 			m.Name(s.id), m.configText(m.Group.ConfigOf(s.config())), m.configText(m.Group.ConfigOf(changes[0].from)))
 	}
@@ -188,7 +199,7 @@ func (m *Machine) checkCampaignsOneBehind(s *server) {
 // checkWinsOneBehind checks the configuration under which s wins.
 func (m *Machine) checkWinsOneBehind(s *server) {
 	m.checkCountsOneBehind(s, s.logs.lastShown().Base.Index, "became Leader")
-	for _, p := range m.twoBehind(s) {
+	for _, p := range m.changesTwoAhead(s) {
 		p.outdated, p.wonBy = s.config(), m.by
 		m.judgeOutdatedWin(p)
 	}

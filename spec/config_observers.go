@@ -28,24 +28,30 @@ type electorate struct {
 // hasChanged reports whether the voters no longer follow from the logs.
 func (e *electorate) hasChanged() bool { return e.changedAt != 0 }
 
-// followVoters gives s the voters that no log holds, and checks that an observer stays out of elections.
+// followVoters gives s the voters that no log entry holds, and checks that an observer stays out of elections.
 func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
 	keepsShownConfig := !m.ofState && s.configAt != 0
 	switch e := &m.electorate; {
-	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its states show them
+	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its own states show its voters
 	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change
 		s.configs = [2]ConfigID{e.before, e.now}
-	case e.now != 0:
+	case e.now != 0: // the change came before its present term
 		s.configs = [2]ConfigID{e.now, e.now}
 	case m.hasConvention(conventions.FixedVoters):
 		s.configs = [2]ConfigID{m.Group.Voters, m.Group.Voters}
 	case m.Group.Conventions.Denies(conventions.FixedVoters): // the lines do not show to which voters it has changed
 		s.configs = [2]ConfigID{}
 	}
-	if s.observerSince == 0 || m.reading != NothingMissing {
+	m.checkObserverAbstains(s, a)
+}
+
+// checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.
+func (m *Machine) checkObserverAbstains(s *server, a *Action) {
+	isVoter := s.observerSince == 0
+	if isVoter || m.reading != NothingMissing { // a missing line may have made it a voter again
 		return
 	}
 	if !a.grantsVote() && a.Kind != Timeout && a.Kind != BecomeLeader {
@@ -59,6 +65,7 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	}
 }
 
+// changeSuffrage makes s an observer or a voter. It also updates the voters of the group, if they are one known set.
 func (m *Machine) changeSuffrage(s *server, change Suffrage) {
 	s.observerSince = 0
 	if change == BecomesObserver {

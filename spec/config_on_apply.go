@@ -22,19 +22,20 @@ func (m *Machine) takeElectionConfig(s *server, c ConfigID) {
 
 // checkConfigApplied checks that the entry of an applied configuration is committed.
 func (m *Machine) checkConfigApplied(s *server, c ConfigID) {
+	// Find the lowest index that the entry may have: by what any line has shown, and by the log of s.
 	entry := m.entryOfConfig(s, c)
-	inLog := m.appliesInOrder(s, c)
+	inLog := m.checkConfigMovesForward(s, c)
 	entry.raise(inLog, Mark{})
 	m.applyProposal(s)
 	m.trail(c).known = true // if no line has shown its entry, it was there before any entry that a line shows
-	if s.configWas == 0 {
+	if s.configWas == 0 {   // its previous configuration is unknown, as after a restart
 		m.checkRecallsCommittedConfig(s, inLog)
 	}
-	if entry.N == 0 || s.configWas == 0 {
+	if entry.N == 0 || s.configWas == 0 { // the entry is unknown, or may have been applied long ago
 		return
 	}
 	b := m.breaks(configAppliedAfterCommit, s, m.mayBeCommitted(s, entry.N))
-	if b == nil {
+	if b == nil { // the entry may be committed, so from now on it counts as committed
 		m.checkCommitsAtLeast(s, entry.N, CommitQuorum)
 		return
 	}
@@ -56,6 +57,7 @@ func (m *Machine) checkCommitsBeforeApplying(s *server, c *State) {
 	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
 	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
 	if seesEachChange && s.leads() && commitsEntryNow {
+		// Put the previous voters back for the duration of the count.
 		s.configs[onLine] = s.configs[beforeLine]
 		wasCommitted := func(e *configEntry) bool { return e.tip.Index <= s.commit.Lo.N }
 		if e, _ := m.lastConfigAfter(s.logs.lastShown().Base, 0, wasCommitted); e != nil && m.ofState { // the step may have applied that first
@@ -75,7 +77,8 @@ func (m *Machine) checkRecallsCommittedConfig(s *server, index uint64) {
 	}
 	if b := m.breaks(configAppliedAfterCommit, s, m.committedAnywhere(entry)); b != nil {
 		now := m.configText(m.Group.ConfigOf(s.config()))
-		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed", m.Name(s.id), now, m.TipText(entry))
+		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed",
+			m.Name(s.id), now, m.TipText(entry))
 		m.Because(b, s.startedAt, s.id, "restarts")
 		b.Allowed = "the last configuration that is committed"
 		b.Help = appliesOnlyCommitted
@@ -104,14 +107,14 @@ func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
 	return entry
 }
 
-// entryAfter returns the first entry with a configuration after an index, or nil if that is not known.
+// entryAfter returns the first entry with configuration c after an index, or nil if that is not known.
 func (m *Machine) entryAfter(index uint64, c ConfigID) (first *configEntry) {
-	if index == 0 || len(m.changes) == maxConfigEntries {
+	if index == 0 || len(m.changes) == maxConfigEntries { // a full list may have dropped the entry
 		return nil
 	}
 	for i := range m.changes {
 		if e := &m.changes[i]; e.tip.Index > index && e.config == c {
-			first = e
+			first = e // the highest index comes first, so the last match wins
 		}
 	}
 	return first

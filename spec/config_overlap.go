@@ -16,6 +16,7 @@ func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 	if !isShown || m.Group.Shows&ShowsSends == 0 || m.electorate.hasChanged() {
 		return
 	}
+	// Bootstrapping writes entries without a leader. The safety proof does not cover that, so the report names it as an assumption.
 	isBootstrapped := l.End > 0 && m.isBootstrapTerm(m.lastTerm(l))
 	leadsBootstrapTerm := s.term.Hi.N <= m.Group.Profile.BootstrapTerm                 // its entries cannot be told from bootstrapped ones
 	lacksBootstrap := l.End == 0 && m.Lineage.Find(m.Group.Profile.BootstrapTerm) != 0 // others may take those entries for committed
@@ -26,7 +27,7 @@ func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 		return
 	}
 	switch {
-	case m.firstConfig.config == 0:
+	case m.firstConfig.config == 0: // the first such winner sets the group's configuration
 		m.firstConfig = founding{config: s.config(), by: m.by}
 	case m.sameVoters(m.firstConfig.config, s.config()):
 		m.decide(oneFirstConfig, Holds)
@@ -37,6 +38,7 @@ func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 
 // mayHaveConfigFromLeader reports whether an entry that a leader has put into a log may give s its configuration.
 func (m *Machine) mayHaveConfigFromLeader(s *server, log Tip) bool {
+	// The entries up to opaqueEnd are of unknown kinds. They hide no such configuration if they all predate the first leader.
 	opaqueEnd := m.opaquePrefixByPromise(log)
 	opaque, _ := m.Lineage.At(log, opaqueEnd)
 	knowsLeadersEntries := opaqueEnd == 0 || opaque.Run != 0 && m.isBeforeLeaders(opaque)
@@ -70,6 +72,7 @@ func (m *Machine) checkEmptyReturn(s *server, c *State) {
 	if !m.losesPromise(s, c) { // its log may never have had an entry
 		return
 	}
+	// Look for a removal of s that may be committed. Within one log, only the last removal counts.
 	var removal *configEntry
 	truth := Unknown
 	for i := range m.changes {
@@ -100,7 +103,7 @@ func (m *Machine) checkEmptyReturn(s *server, c *State) {
 }
 
 // showsOldDisk reports whether s, which restarts with an empty log, shows a term that a wiped disk cannot have, and has kept all
-// its promises. Those then still bind it.
+// that was proven to be on its disk. Its earlier term and votes then still bind it.
 func (m *Machine) showsOldDisk(s *server, c *State) bool {
 	const stored = HasTerm | HasVote
 	showsDisk := m.by.kind() == Restart && c.Has&stored == stored
@@ -125,16 +128,16 @@ func (m *Machine) seesEveryCommit() bool {
 
 // committedAnywhere reports whether some server has committed the entry t.
 func (m *Machine) committedAnywhere(t Tip) Truth {
-	if t.Index <= m.stated.index {
+	if t.Index <= m.stated.index { // the last known commit reaches that far, so its log decides
 		return m.Lineage.Same(Tip{m.stated.index, m.stated.run}, t, t.Index)
 	}
-	mayHave := func(s *server) bool {
+	mayHaveCommitted := func(s *server) bool {
 		if s == nil || m.mayHold(s, t) == Fails {
 			return false
 		}
 		return t.Index <= max(s.commit.Hi.N, s.commitBeforeRestart) || s.roles.has(Leader) && m.mayCount(s, t.Index) != Fails
 	}
-	return Fails.unless(t.Index <= m.MaxCommit || slices.ContainsFunc(m.servers, mayHave))
+	return Fails.unless(t.Index <= m.MaxCommit || slices.ContainsFunc(m.servers, mayHaveCommitted))
 }
 
 // changeWithoutQuorum returns the first uncommitted change in the log of s whose former voters have no majority among those that agree

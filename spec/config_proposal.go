@@ -16,14 +16,15 @@ func (m *Machine) checkConfigProposal(s *server, a *Action) {
 		return
 	}
 	m.recallConfig(s)
-	isSure := m.believes(ShowsConfig) || m.believes(ShowsConfigLog)
+	seesEachChange := m.believes(ShowsConfig) || m.believes(ShowsConfigLog)
 	voters := m.votersToChange(s, changes[0].Config)
-	var earlier *Entry // on this line, if it changes the voters
+	var earlier *Entry // the last entry so far on this line that changes the voters
 	for i := range changes {
 		next := changes[i].Config
 		keepsVoters := next == 0 || m.sameVoters(voters, next)
 		switch {
-		case keepsVoters || m.Group.Profile.ConfigOnApply: // learners are in no majority, so only changes of the voters have to wait
+		case keepsVoters: // learners are in no majority, so only changes of the voters have to wait
+		case m.Group.Profile.ConfigOnApply: // a proposal changes nothing yet; config_lag.go checks the quorums instead
 		case earlier != nil:
 			m.checkOneAtATime(s, &configEntry{tip: Tip{earlier.Index, m.Lineage.Find(earlier.Term)}, config: earlier.Config})
 		default:
@@ -32,7 +33,7 @@ func (m *Machine) checkConfigProposal(s *server, a *Action) {
 		if !keepsVoters && voters != 0 && changes[i].Index != 0 {
 			earlier = &changes[i]
 		}
-		m.checkFollowsByStep(s, m.Group.ConfigOf(voters), m.Group.ConfigOf(next), isSure)
+		m.checkFollowsByStep(s, m.Group.ConfigOf(voters), m.Group.ConfigOf(next), seesEachChange)
 		voters = next
 	}
 }
@@ -52,9 +53,9 @@ func (m *Machine) newChanges(s *server, a *Action) (changes []Entry, isNew bool)
 	}
 	hidesVoters := !slices.ContainsFunc(changes, func(e Entry) bool { return e.Config != 0 })
 	if hidesVoters && a.After.Has&HasConfig != 0 && !m.Group.Profile.ConfigOnApply {
-		return []Entry{{Config: a.After.Config}}, true // together they have led there
+		return []Entry{{Config: a.After.Config}}, true // take the configuration after the step as one change
 	}
-	if changes == nil {
+	if changes == nil { // one change, of which nothing is known
 		return []Entry{{}}, true
 	}
 	return changes, true
@@ -85,9 +86,10 @@ func (m *Machine) votersToChange(s *server, next ConfigID) ConfigID {
 func (m *Machine) checkWaitsForCommits(s *server, next ConfigID) {
 	l, one := s.logs.one()
 	e, has := m.latestConfigEntry(s)
-	if !one || has == Holds && m.sameVoters(e.config, next) {
+	if !one || has == Holds && m.sameVoters(e.config, next) { // its log is uncertain, or has those voters already
 		return
 	}
+	// The previous change must be committed: the entry that began a joint configuration, or else the last change that s wrote.
 	if has == Holds && !m.isSimpleConfig(e.config) {
 		if first := m.firstWithVoters(s, e); first != nil {
 			m.checkOneAtATime(s, first)
@@ -95,9 +97,11 @@ func (m *Machine) checkWaitsForCommits(s *server, next ConfigID) {
 	} else if m.mayHold(s, s.lastConfigEntry.tip) == Holds {
 		m.checkOneAtATime(s, &s.lastConfigEntry)
 	}
+	// So must an entry of its own term.
 	if m.isSimpleConfig(next) && m.isSimpleConfig(s.config()) { // a joint change is safe in any term
 		m.checkAfterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
 	}
+	// The rest is about entering and leaving a joint configuration.
 	change, before := m.lastChange(s, l)
 	if change != nil && m.believes(ShowsConfigLog) {
 		// The change may be an earlier leader's. If a server has committed it, s may know that from its disk.
@@ -171,6 +175,7 @@ func (m *Machine) rivalChange(s *server, next *Config) *configEntry {
 	for i := range m.changes {
 		e := &m.changes[i]
 		term, _ := m.Lineage.Term(e.tip)
+		// A commit at its index, or of a later term, may keep the holders of e from winning.
 		isOutdated := e.tip.Index <= m.MaxCommit || m.Lineage.Run(m.stated.run).Term > term
 		isRival := m.sameVoters(e.before, s.config()) && term < s.term.Lo.N && m.mayHold(s, e.tip) == Fails
 		if isRival && !isOutdated && singleStep(m.Group.ConfigOf(e.config), next) == Fails {

@@ -14,6 +14,7 @@ func (m *Machine) replayVoteRequest(s *server, msg *Message) {
 		m.checkOffersSigned(s, msg)
 		return
 	}
+	// An empty log offered as 0@5 would beat 9@4. A term no higher than the first entry's does no harm.
 	outranksWithoutEntries := msg.LogIndex == 0 && msg.LogTerm > max(m.Group.Profile.BootstrapTerm, 1)
 	if outranksWithoutEntries && s.logs.reach(1) == Fails { // the log must be known to be empty: one that counts from 0 looks the same
 		m.reportEmptyLogWithTerm(s, msg)
@@ -37,7 +38,8 @@ func (m *Machine) replayVoteRequest(s *server, msg *Message) {
 // reportEmptyLogWithTerm reports a vote request that gives an empty log a term, with which it would outrank real entries.
 func (m *Machine) reportEmptyLogWithTerm(s *server, msg *Message) {
 	if b := m.breaks(CandidateOffersOwnLog, s, Fails); b != nil {
-		b.Message = sprintf("server %s asked %s for its vote with a last entry of term %d; its log is empty", m.Name(s.id), m.Name(msg.To), msg.LogTerm)
+		b.Message = sprintf("server %s asked %s for its vote with a last entry of term %d; its log is empty",
+			m.Name(s.id), m.Name(msg.To), msg.LogTerm)
 		b.Allowed = "lastLogTerm 0"
 		m.finish(b, "asks for a vote", FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm)
 	}
@@ -53,12 +55,12 @@ func (m *Machine) checkPreVoteRequest(s *server, msg *Message) {
 	if s.logShownAt != m.ref { // it may have handled a request since
 		logs = m.logsAfterPending(s)
 	}
-	mayBeOld := m.Group.Profile.SendsAfterStepDown || !m.believes(ShowsRestart)
+	mayBeOld := m.Group.Profile.SendsAfterStepDown || !m.believes(ShowsRestart) // it may have been built from an earlier log
 	truth := logs.is(func(l *Log) Truth {
 		if !l.exact() {
 			return Unknown
 		}
-		// A log that it had before is not more up to date than the one that it has now.
+		// An old request is an excuse only if it offers less: a log that s had before is not more up to date than its present one.
 		last := m.lastTerm(l)
 		hasOlderTerm := msg.LogTerm < last && s.role != PreCandidate
 		mayBePrefix := msg.LogIndex < l.End && m.hasEntry(l, msg.LogIndex, msg.LogTerm) != Fails

@@ -23,11 +23,12 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		return
 	}
 	lo := s.term.Lo
-	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s, s.lastLine) { // some of its lines are missing, but the proof still holds
+	// After missing lines its term is unknown. But the term on its disk is still a lower bound, unless it was removed and wiped.
+	if term < s.disk.term.N && !lo.hasLine() && !m.mayBeRemoved(s, s.lastLine) {
 		lo = s.disk.term
 		s.storedTermUnknown = true
 	}
-	if s.storedTermUnknown && term >= lo.N {
+	if s.storedTermUnknown && term >= lo.N { // its first term after a restart is high enough
 		m.decide(RestartKeepsTerm, m.keptUnlessSeen(term < s.disk.crashedIn))
 		m.checkKeepsAskedTerm(s, term)
 		m.noteEntriesLostWithTerm(s, term)
@@ -45,9 +46,11 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 			b.Message = sprintf("server %s entered term %d; no message that it received has a term above %d, and it began no election",
 				m.Name(s.id), term, hi.N)
 			if m.action.Kind == BecomeLeader {
-				b.Message = sprintf("server %s became leader of term %d without an election; it was never a candidate of that term", m.Name(s.id), term)
+				b.Message = sprintf("server %s became leader of term %d without an election; it was never a candidate of that term",
+					m.Name(s.id), term)
 			} else if m.ofState { // states show no messages
-				b.Message = sprintf("server %s entered term %d; it began no election, and could have learnt of no term above %d", m.Name(s.id), term, hi.N)
+				b.Message = sprintf("server %s entered term %d; it began no election, and could have learnt of no term above %d",
+					m.Name(s.id), term, hi.N)
 			}
 			m.because(b, hi.By, sprintf("term %d", hi.N))
 			b.Allowed = sprintf("a term of at most %d; a pre-vote changes no term", hi.N)
@@ -73,7 +76,7 @@ func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		b := m.broken(RestartKeepsTerm, s)
 		what := "restarted"
-		if s.term.Lo.By.Ref == 0 {
+		if !s.term.Lo.hasLine() {
 			what = "is"
 		}
 		b.Message = sprintf("server %s %s in term %d; it had been in term %d, and others have acted on that", m.Name(s.id), what, term, lo.N)
@@ -97,7 +100,8 @@ func (m *Machine) reportWrongTerm(s *server, term uint64, rule *Rule) {
 		if rule == VoteInCurrentTerm {
 			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
 		} else if msg.Type == AppendEntriesResponse && msg.Success && term < own {
-			b.Message = sprintf("server %s acknowledged entries of %s in term %d, which it has left; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
+			b.Message = sprintf("server %s acknowledged entries of %s in term %d, which it has left; its own term is %d",
+				m.Name(s.id), m.Name(msg.To), term, own)
 		}
 		b.Allowed = sprintf("a message of term %d", own)
 		m.finish(b, sprintf("sends %s of term %d", msg.Type, term), FieldTerm, FieldMessageTerm)
@@ -106,36 +110,40 @@ func (m *Machine) reportWrongTerm(s *server, term uint64, rule *Rule) {
 
 // enter replays UpdateTerm: s enters a term and drops the state of the previous one.
 func (m *Machine) enter(s *server, term uint64) {
+	// Close the previous term, while s.term still names it.
 	m.countAcknowledgements(s)
-	known := s.term.Lo.By.Ref != 0 // an earlier line has shown its term
-	if known && term > s.term.Lo.N && len(s.leaderRequests.of) > 0 {
+	hadKnownTerm := s.term.Lo.hasLine()
+	if hadKnownTerm && term > s.term.Lo.N && len(s.leaderRequests.of) > 0 {
 		s.logs = m.logsAfterPending(s) // until now it may have acted on what it had received
 	}
-	if known && !s.storedTermUnknown && !m.quiet {
+	if hadKnownTerm && !s.storedTermUnknown && !m.quiet {
 		// reportLowTerm reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
 	readsBackShownTerm := s.storedTermUnknown && !s.term.open() // earlier lines have shown all that it did in those terms
-	if !known && !readsBackShownTerm {
+	if !hadKnownTerm && !readsBackShownTerm {
 		s.unseenLeaderTerm = term
 	}
+
+	// Begin the new term.
 	m.MaxTerm = max(m.MaxTerm, term)
 	m.begun = max(m.begun, term)
 	s.term.set(term, m.by)
-	m.setRolesIn(s, known || s.storedTermUnknown)
+	m.setRolesIn(s, hadKnownTerm || s.storedTermUnknown)
 	s.useAnswersOf(term)
 	s.granted.Add(s.id)
 	s.nextSignatureIndex = 0
 	s.newerEntryIndex = 0
 	m.allowDroppingUnsigned(s)
-	enteredUnseen := !known && !s.storedTermUnknown
-	termlessAnswers := s.highestTermReceived.N == Any
+	enteredUnseen := !hadKnownTerm && !s.storedTermUnknown
+	termlessAnswers := s.highestTermReceived.N == Any // see [Machine.receiveWithoutTerm]
 	s.anyAnswer = enteredUnseen || termlessAnswers || !m.seesReceipts()
-	m.setVotesIn(s, known)
+	m.setVotesIn(s, hadKnownTerm)
 }
 
-// setRolesIn sets the possible roles of s in a term that it has just entered.
-func (m *Machine) setRolesIn(s *server, known bool) {
+// setRolesIn sets the possible roles of s in a term that it has just entered. Without hadKnownTerm, s may have been in that term
+// for long, and so may have any role.
+func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 	s.become(Follower, m.by)
 	if m.by.kind() == Restart {
 		return // it has done nothing since
@@ -145,7 +153,7 @@ func (m *Machine) setRolesIn(s *server, known bool) {
 		s.roles = everyRole &^ only(Leader)
 		s.role = UnknownRole
 	}
-	if !known || s.anyAnswer && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
+	if !hadKnownTerm || s.anyAnswer && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
 		s.roles = everyRole
 		s.role = UnknownRole
 	}
@@ -153,9 +161,9 @@ func (m *Machine) setRolesIn(s *server, known bool) {
 
 // setVotesIn sets the possible votes of s in a term that it has just entered: none, or any candidate that has already
 // asked.
-func (m *Machine) setVotesIn(s *server, known bool) {
+func (m *Machine) setVotesIn(s *server, hadKnownTerm bool) {
 	term := s.term.Lo.N
-	s.vote = Votes{Any: !known || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
+	s.vote = Votes{Any: !hadKnownTerm || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
 	if !m.announced() {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}

@@ -5,8 +5,19 @@ import "slices"
 // This file checks the voter's side of an election (raft.tla HandleRequestVoteRequest, Raft §5.2, §5.4.1). A server votes once in
 // a term, for a candidate that has asked and whose log is up to date.
 //
-// A vote shows as a sent answer ([Machine.checkGrant]) or as a value of votedFor ([Machine.claimVote]). A new guard on votes belongs
-// in those two.
+// A trace can show a vote in four ways. A new guard on votes must consider each:
+//
+//   - as a sent answer: [Machine.checkGrant]
+//   - as a value of votedFor: [Machine.claimVote]
+//   - as a new votedFor in a recording of states: also [Machine.checkVotesByShownLog] in states_causes.go
+//   - as a received answer whose send has no line: [Machine.judgeUnsentVote] in restart_candidate.go
+//
+// All four report an outdated candidate through [Machine.checkVotesUpToDate]. Other files judge the term of a grant (machine_send.go),
+// a candidate's vote for another server (states.go), whether a vote was stored and kept (restart_disk.go, restart_quorum.go), an
+// observer's vote (config_observers.go), and two votes in any order of lines (invariants/vote_once.go). Votes in a trace that has
+// only RPCs are judged without the machine; see [Call].
+//
+// The id and the text of a new rule go into rules_votes.go, and its name at the end of [Rules] in rules.go.
 
 // logPlace marks a message that shows both the index and the term of a log position.
 const logPlace = MsgLogIndex | MsgLogTerm
@@ -15,19 +26,20 @@ const logPlace = MsgLogIndex | MsgLogTerm
 func (m *Machine) receiveElectionMessage(s *server, msg *Message) {
 	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
 	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown())
-	if msg.moves() || mayBeOwnTerm {
+	if msg.updatesTerm() || mayBeOwnTerm {
 		s.highestTermReceived.raise(msg.Term, m.by)
 	}
-	if msg.relays() {
+	if msg.relaysCommit() {
 		s.commitFromVotes = max(s.commitFromVotes, msg.Commit)
 		s.commit.upTo(msg.Commit, m.by)
 		s.commitLimit.raise(msg.Commit, m.by)
 	}
 	switch msg.Type {
 	case RequestVoteRequest, PreVoteRequest:
-		if len(s.voteRequests.of) == maxRequests {
+		if len(s.voteRequests.of) == maxRequests { // drop stale requests before the inbox overflows
 			s.voteRequests.of = slices.DeleteFunc(s.voteRequests.of, func(r request) bool { return r.Term < s.term.Lo.N })
 		}
+		// If the answer will have no line, judgeUnsentVote needs to know whether s had to refuse every copy of this request.
 		earlier := s.voteRequests.last(msg.Type, msg.From, msg.Term)
 		mayBeGranted := earlier != nil && !earlier.outranked
 		r := s.voteRequests.add(msg, m.by)
@@ -77,8 +89,14 @@ func (m *Machine) claimVote(s *server, c *State) {
 	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
 		m.checkVote(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
-		truth = truth.unless(m.isFaulty() && !m.quiet) // a hidden rule has said so, and it has changed no vote
+		truth = truth.unless(m.isFaulty() && !m.quiet) // if the user hides that rule, do not report a changed vote instead
 	}
+	m.decideVoteKept(s, candidate, truth)
+	s.vote = votedFor(candidate, m.by)
+}
+
+// decideVoteKept counts whether s may show a vote for a candidate. If not, it reports that s has changed its vote, or lost it in a restart.
+func (m *Machine) decideVoteKept(s *server, candidate ID, truth Truth) {
 	rule := VoteKept
 	term := s.term.Lo.N
 	given, proven := s.disk.vote(term)
@@ -87,9 +105,11 @@ func (m *Machine) claimVote(s *server, c *State) {
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
 		was, _ := s.vote.one()
-		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term", m.Name(s.id), m.Name(candidate), term, m.Name(was))
+		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term",
+			m.Name(s.id), m.Name(candidate), term, m.Name(was))
 		if was == s.id && s.vote.By.Ref == m.ref { // only this step implies that vote
-			b.Message = sprintf("server %s shows votedFor %s in term %d; as %s it must have voted for itself", m.Name(s.id), m.Name(candidate), term, s.role)
+			b.Message = sprintf("server %s shows votedFor %s in term %d; as %s it must have voted for itself",
+				m.Name(s.id), m.Name(candidate), term, s.role)
 		}
 		if rule == RestartKeepsVote {
 			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
@@ -103,7 +123,6 @@ func (m *Machine) claimVote(s *server, c *State) {
 		b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
 		m.finish(b, sprintf("shows votedFor %s", m.Name(candidate)), FieldTerm, FieldVote)
 	}
-	s.vote = votedFor(candidate, m.by)
 }
 
 // mayHaveVoted reports whether s may have voted for a candidate: a line showed that vote, or s had not voted and the
@@ -117,7 +136,7 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 	case candidate == s.id && s.roles.has(Candidate):
 		return true // its request to itself need not have a line
 	case candidate == s.id && s.timeoutTerm == s.term.Lo.N && !m.believes(ShowsSends):
-		return true // it may have done so before it stepped down
+		return true // it has campaigned in this term, and may have voted before it stepped down
 	}
 	r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N)
 	return s.askedUnseen(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
@@ -130,15 +149,16 @@ func (s *server) askedUnseen(term uint64) bool {
 
 // checkGrant checks an answer that grants a vote (HandleRequestVoteRequest).
 func (m *Machine) checkGrant(s *server, msg *Message) {
+	// If s has won this term as the only voter, its vote is spent, even if a crash has lost it.
 	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
 		s.vote = votedFor(s.id, won.By)
 	}
 	votedAt := s.vote.By.Ref
 	// Granting the same candidate again is allowed, because a request can be repeated.
-	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
-	truth := Is(free())
+	mayVote := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
+	truth := Is(mayVote())
 	if truth == Fails && m.tryRestartInTerm(s) { // a restart without a line may have lost an unstored vote
-		truth = Is(free())
+		truth = Is(mayVote())
 	}
 	if s.vote.Any {
 		truth = Unknown
@@ -146,9 +166,11 @@ func (m *Machine) checkGrant(s *server, msg *Message) {
 	r := s.voteRequests.last(RequestVoteRequest, msg.To, msg.Term)
 	if b := m.breaks(OneVotePerTerm, s, truth); b != nil {
 		was, _ := s.vote.one()
-		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
+		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s",
+			m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
 		m.becauseSent(b, r)
-		b.Allowed = sprintf("%s → %s reject (term %d), or any grant after %s reaches term ≥ %d", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
+		b.Allowed = sprintf("%s → %s reject (term %d), or any grant after %s reaches term ≥ %d",
+			m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
 		b.Help = "the usual cause is a server that grants a vote without testing votedFor, or clears votedFor within a term, as when a candidate steps down"
 		if mayHaveRestarted := votedAt < s.startedAt; mayHaveRestarted {
 			b.Help = sprintf("a restart of %s that lost its vote would look like this. Without one, %s", m.Name(s.id), b.Help)
@@ -174,7 +196,7 @@ func (m *Machine) checkGrant(s *server, msg *Message) {
 	}
 }
 
-// checkPreVote checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
+// checkPreVote checks an answer that grants a pre-vote. If it may answer several requests, one that s may grant is enough.
 func (m *Machine) checkPreVote(s *server, msg *Message) {
 	if !msg.Success || msg.Has&MsgSuccess == 0 || s.askedUnseen(msg.Term) {
 		return
@@ -201,7 +223,8 @@ func (m *Machine) checkVote(s *server, candidate ID, term uint64, r *request) {
 	}
 	truth := Fails.unless(s.askedUnseen(term) || !m.seesReceipts())
 	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
-		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term", m.Name(s.id), m.Name(candidate), term)
+		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term",
+			m.Name(s.id), m.Name(candidate), term)
 		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
 	}
 }
@@ -216,7 +239,8 @@ func (m *Machine) checkVotesUpToDate(s *server, r *request, rule *Rule, grant st
 		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own %s %s and is more up to date",
 			m.Name(s.id), grant, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), ends, own)
 		m.becauseSent(b, r)
-		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
+		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later",
+			m.Name(s.id), m.Name(r.From), r.Term, own)
 		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)
 	}
 }
@@ -242,16 +266,16 @@ func (m *Machine) logsUpToDate(s *server, r *request) Truth {
 	return s.logs.is(func(l *Log) Truth {
 		own := l.Base
 		end := l.End // it ends there at least
-		whole := l.Base.Index == l.End
+		endIsKnown := l.Base.Index == l.End
 		switch {
 		case m.Group.Profile.SignedCommits: // the last entries that may end a commit are compared
 			own, _ = m.Lineage.At(l.Base, m.lastSignature(s, l))
 			end = own.Index
-			whole = true
+			endIsKnown = true
 		case l.mayBeShorter(): // compare with the shortest log that it may have
 			end = l.shortestEnd()
-			whole = false
-		case end == Any:
+			endIsKnown = false
+		case end == Any: // compare with the part that is known
 			end = own.Index
 		}
 		if end < own.Index {
@@ -263,7 +287,7 @@ func (m *Machine) logsUpToDate(s *server, r *request) Truth {
 			return Unknown
 		case r.LogTerm < last || r.LogTerm == last && r.LogIndex < end:
 			return Fails // it has more entries of that term, or some of a later one
-		case whole:
+		case endIsKnown:
 			return Holds
 		}
 		return Unknown // the unknown rest of its log may be ahead of the candidate's

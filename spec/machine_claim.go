@@ -6,13 +6,12 @@ package spec
 // claim checks the state that a line shows against the possible states of s, and narrows them. The term comes first,
 // because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
-	if c.Has&HasTerm != 0 && !s.stays(c.CurrentTerm) {
+	if c.Has&HasTerm != 0 && !s.isKnownInTerm(c.CurrentTerm) {
 		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
 			m.allowCampaign(s)
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
-	// The configuration and the log come before the commit index, which is checked against both.
 	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
 		m.claimRole(s, c.Role)
 	}
@@ -23,6 +22,8 @@ func (m *Machine) claim(s *server, c *State) {
 		s.committableIndex = c.Committable
 		s.nextSignatureIndex = 0
 	}
+
+	// The configuration and the log come before the commit index, which is checked against both.
 	reconfigured := c.Has&HasConfig != 0 && m.claimConfig(s, c)
 	if c.Has&HasLastIndex != 0 {
 		m.claimLog(s, c)
@@ -34,8 +35,8 @@ func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasSnapshot != 0 {
 		m.claimSnapshot(s, c)
 	}
-	applies := reconfigured && m.Group.Profile.ConfigOnApply
-	if applies {
+	appliesConfig := reconfigured && m.Group.Profile.ConfigOnApply
+	if appliesConfig {
 		m.checkCommitsBeforeApplying(s, c)
 	}
 	if c.Has&HasCommit != 0 {
@@ -48,10 +49,12 @@ func (m *Machine) claim(s *server, c *State) {
 			s.commitFall.noteCommit(c.CommitIndex)
 		}
 	}
+
+	// A snapshot, an applied configuration and lastApplied need committed entries, so they come after the commit index.
 	if newSnapshot && !m.mayHaveLoadedSnapshot(s, c.SnapshotIndex) {
 		m.checkCoversCommitted(s, c.SnapshotIndex)
 	}
-	if applies && !m.ofState {
+	if appliesConfig && !m.ofState { // for a state, see [Machine.checkUsesConfigOfLog]
 		m.checkConfigApplied(s, s.config())
 	}
 	if c.Has&HasApplied != 0 {
@@ -62,9 +65,9 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 }
 
-// stays reports whether s is known to be in a term already. After a restart it is not: the next term that it shows
+// isKnownInTerm reports whether s is known to be in a term already. After a restart it is not: the next term that it shows
 // says what the disk has kept.
-func (s *server) stays(term uint64) bool { return s.term.is(term) && !s.storedTermUnknown }
+func (s *server) isKnownInTerm(term uint64) bool { return s.term.is(term) && !s.storedTermUnknown }
 
 // lastTerm returns the term of the last entry, 0 if the line does not show it.
 func (c *State) lastTerm() uint64 {

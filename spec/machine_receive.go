@@ -8,6 +8,7 @@ import "cmp"
 // replayReceipt replays the arrival of a message at s.
 func (m *Machine) replayReceipt(s *server, a *Action) {
 	msg := &a.Message
+	// First, correct what is known about earlier lines of the sender and of s.
 	if a.Flags&Unsent != 0 {
 		m.server(msg.From).unbound() // some of the sender's lines are missing
 		m.everyChangeSeen = false
@@ -15,7 +16,7 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 	if a.Flags&(Unsent|Unplaced) != 0 && msg.From != Nil && int(msg.From) < len(m.servers) {
 		m.server(msg.From).disk.crashedIn = 0 // its lines lag: it may have regained what its restart lost
 	}
-	if s.anyRequest && m.showsEffects(a) {
+	if s.anyRequest && m.showsEffects(a) { // no unseen request is pending any more
 		s.anyRequest = false
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.commitLimit.N, s.commitLimit.By)
@@ -31,16 +32,17 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 		m.receiveWithoutTerm(s, msg.Type)
 		return
 	}
-	if msg.moves() {
+	if msg.updatesTerm() {
 		m.begun = max(m.begun, msg.Term)
 		if !m.announced() || a.After.Has != 0 { // this line may already show the effect
 			s.term.upTo(msg.Term, m.by)
 		}
 	}
+	// Then judge the message and its sender, before the effects of the message widen s.
 	if msg.Type == RequestVoteResponse && msg.Success && m.Group.Profile.VoteAnswersUnsent {
 		m.judgeUnsentVote(msg)
 	}
-	if msg.Success || msg.Type == RequestVoteRequest {
+	if msg.Success || msg.Type == RequestVoteRequest { // the sender may have had to write to its disk first
 		m.notePersisted(msg)
 	}
 	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
@@ -49,7 +51,7 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 	if a.namesEntries() {
 		m.checkArrivesAsSent(s, a)
 	}
-	if m.Group.Shows&ShowsSends == 0 && m.isOwnTrace() {
+	if m.Group.Shows&ShowsSends == 0 && m.isOwnTrace() { // the receipt is the only line of this message
 		m.judgeUnloggedSend(s, a)
 	}
 	m.allowEffectsOf(s, msg)
@@ -61,7 +63,7 @@ func (m *Machine) showsEffects(a *Action) bool {
 	return m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts()
 }
 
-// receiveWithoutTerm handles a message whose term is not shown.
+// receiveWithoutTerm handles a message whose term is not shown. It may be of any term, so it counts like a message without a line.
 func (m *Machine) receiveWithoutTerm(s *server, t MessageType) {
 	switch t {
 	case TimeoutNow: // an election has its own line
@@ -100,11 +102,11 @@ func (m *Machine) allowEffectsOf(s *server, msg *Message) {
 // noteAcknowledgement records a follower's answer to leader s.
 func (m *Machine) noteAcknowledgement(s *server, msg *Message) {
 	lastAnswerCounts := m.Group.Profile.MatchAsLastSaid
-	shown := msg.Has&MsgMatch != 0
+	showsMatch := msg.Has&MsgMatch != 0
 	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
 	mayFall := m.Group.Profile.CommitMayFall
 	mayLowerMatch := lastAnswerCounts || mayFall // then even matchIndex 0 has an effect
-	acknowledgesNothing := shown && msg.Match == 0 && !mayLowerMatch
+	acknowledgesNothing := showsMatch && msg.Match == 0 && !mayLowerMatch
 	if refuses || acknowledgesNothing {
 		return
 	}
@@ -113,7 +115,7 @@ func (m *Machine) noteAcknowledgement(s *server, msg *Message) {
 		return
 	}
 	k := a.matchOf(msg.From)
-	if mayFall && (!shown || msg.Match < k.Hi.N) {
+	if mayFall && (!showsMatch || msg.Match < k.Hi.N) { // a later answer may have overtaken this one
 		s.commitFall.lateAnswer = max(s.commitFall.lateAnswer, msg.Term)
 	}
 	if msg.Type == InstallSnapshotResponse { // a snapshot holds only what s has committed
@@ -123,7 +125,7 @@ func (m *Machine) noteAcknowledgement(s *server, msg *Message) {
 	if lastAnswerCounts {
 		m.allowLowerMatch(k, msg)
 	}
-	if !shown {
+	if !showsMatch {
 		k.upTo(Any, m.by)
 		return
 	}
@@ -146,11 +148,13 @@ func (m *Machine) allowLowerMatch(k *Range, msg *Message) {
 
 // checkWithinLeaderLog checks that nobody acknowledges more than its leader has.
 func (m *Machine) checkWithinLeaderLog(s *server, msg *Message) {
+	// Only the leader of that term is sure to still have all that it sent.
 	if !s.leadsTerm(msg.Term) || msg.From == s.id || m.action.After.Role == Follower {
 		return
 	}
 	if b := m.breaks(AckWithinLeaderLog, s, m.reaches(s, msg.Match)); b != nil {
-		b.Message = sprintf("server %s acknowledged %d to leader %s of term %d, whose log ends at %s", m.Name(msg.From), m.written(msg.Match), m.Name(s.id), msg.Term, m.logsText(&s.logs))
+		b.Message = sprintf("server %s acknowledged %d to leader %s of term %d, whose log ends at %s",
+			m.Name(msg.From), m.written(msg.Match), m.Name(s.id), msg.Term, m.logsText(&s.logs))
 		m.finish(b, sprintf("receives the acknowledgement of %d", m.written(msg.Match)), FieldLastIndex, FieldMessageIndex)
 	}
 }
@@ -175,13 +179,14 @@ func (m *Machine) checkKeepsMatch(s *server, peer ID, msg *Message) {
 	switch {
 	case kept == before.N:
 		truth = Holds
-	case kept == 0:
+	case kept == 0: // the peer may have been added again
 		*k = Range{}
 	case kept < before.N:
 		truth = Fails
 	}
 	if b := m.breaks(MatchKeepsAcknowledged, s, truth); b != nil {
-		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d", m.Name(s.id), msg.Term, m.written(kept), m.Name(peer), m.written(before.N))
+		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d",
+			m.Name(s.id), msg.Term, m.written(kept), m.Name(peer), m.written(before.N))
 		m.because(b, before.By, sprintf("matchIndex of %s is %d", m.Name(peer), m.written(before.N)))
 		b.Allowed = sprintf("matchIndex %d, or 0 if %s was removed and added again", m.written(before.N), m.Name(peer))
 		m.finish(b, sprintf("has matchIndex %d of %s", m.written(kept), m.Name(peer)), FieldPeer, FieldLeaderMatch)
@@ -199,6 +204,8 @@ func (m *Machine) noteLeaderRequest(s *server, msg *Message) {
 		return
 	}
 	s.roles |= only(Follower)
+
+	// The request may move the commit index.
 	allowed := m.commitAllowedBy(msg)
 	if m.Group.Profile.CommitsPastRequest {
 		s.matchedCommit = max(s.matchedCommit, allowed)
@@ -208,20 +215,27 @@ func (m *Machine) noteLeaderRequest(s *server, msg *Message) {
 	if m.Group.Profile.CommitMayFall && msg.Type != InstallSnapshotRequest {
 		s.commitFall.noteRequest(leastCommit(msg))
 	}
-	if msg.Term > s.commitLimitTerm {
+	if msg.Term > s.commitLimitTerm { // the first request of a new leader
 		s.commitLimitTerm = msg.Term
 		s.commitTerm = max(s.commitTerm, msg.Term)
 		s.formerCommitLimit = s.commitLimit.N
 	}
 	s.commitLimit.raise(allowed, m.by)
+
+	// Unless it is a heartbeat, it may also change the log.
 	switch msg.Type {
 	case HeartbeatRequest:
 		return
 	case InstallSnapshotRequest:
 		s.allowLoading(allowed, m.by)
 	}
-	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
-	// allow any log for the rest of the term.
+	m.queueRequest(s, msg)
+}
+
+// queueRequest puts entries or a snapshot into the inbox of s, and adds the logs that s would have after handling them.
+func (m *Machine) queueRequest(s *server, msg *Message) {
+	// Drop the requests that are stale, or whose entries s already has. A snapshot whose position is not shown goes too, because it
+	// would allow any log for the rest of the term.
 	of := s.leaderRequests.of
 	n := 0
 	for i := range of {

@@ -3,9 +3,9 @@ package spec
 // This file checks a message that is sent against the state of its sender: its term, and the role that may send it.
 // election_request.go, election_vote.go and log_send.go check what each type of message carries.
 
-// replaySend checks a message that s sends.
+// replaySend checks a message that s sends. It notes what the message may cause, then checks its term, and then its contents.
 func (m *Machine) replaySend(s *server, msg *Message) {
-	// The receipt may be missing from the log, so the receiver may act on the message from now on.
+	// The receipt may be missing from the trace, so the receiver may act on the message from now on.
 	if m.deliversOnSend() && msg.To != Nil {
 		if to := m.server(msg.To); msg.Has&MsgTerm != 0 {
 			m.allowEffectsOf(to, msg)
@@ -13,14 +13,14 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 			m.receiveWithoutTerm(to, msg.Type)
 		}
 	}
-	if msg.Type == InstallSnapshotRequest && msg.To != Nil {
+	if msg.Type == InstallSnapshotRequest && msg.To != Nil { // further chunks may follow without lines
 		s.chunksSentTerm = msg.Term
 		m.server(msg.To).chunksReceivedTerm.raise(msg.Term, m.by)
 	}
 	if m.Group.Profile.CommitMayFall && (msg.Type == AppendEntriesResponse || msg.Type == HeartbeatResponse) {
 		s.commitFall.noteAnswer(&m.action.After)
 	}
-	if msg.relays() {
+	if msg.relaysCommit() {
 		m.checkRestsOnCommit(s, msg.Commit, SendsOwnCommit)
 	}
 	switch {
@@ -33,7 +33,7 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 		return
 	case msg.Has&MsgTerm == 0:
 		return
-	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg):
+	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg): // it was built in an earlier state
 		if msg.Type != RequestVoteRequest {
 			m.checkLateSend(s, msg)
 		}
@@ -45,6 +45,7 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 	case !m.checkMessageTerm(s, msg):
 		return
 	}
+	// From here on, s is in the term of the message.
 	switch msg.Type {
 	case RequestVoteRequest:
 		m.replayVoteRequest(s, msg)
@@ -76,9 +77,9 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 	rule := termRule(msg)
 	truth := Holds
 	switch {
-	case s.term.Lo.By.Ref == 0: // no line has shown its term yet
+	case !s.term.Lo.hasLine(): // no line has shown its term yet
 		truth = Unknown
-	case msg.Term < s.term.Lo.N && m.Group.Profile.ReplyInRequestTerm && msg.mayRefuse():
+	case msg.Term < s.term.Lo.N && m.Group.Profile.ReplyInRequestTerm && msg.mayRefuse(): // it echoes a stale request
 		m.decide(rule, Unknown)
 		return false
 	case msg.Term > s.term.Lo.N && m.action.After.Has&HasTerm != 0: // this very line shows its term
@@ -105,7 +106,7 @@ func (s *server) ruleOutPendingRequests() {
 	s.logs.set(*s.logs.lastShown(), s.logs.by)
 }
 
-// requireRole checks that s has the role that a step needs. what says what it does.
+// requireRole checks that s has the role that a step needs. what names the step: "asks for a vote".
 func (m *Machine) requireRole(s *server, r Role, rule *Rule, what string) {
 	if b := m.breaks(rule, s, s.is(r)); b != nil {
 		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role, r)

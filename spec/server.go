@@ -3,6 +3,15 @@ package spec
 // This file defines what the machine knows of one server. The first fields are the variables of Raft's Figure 2. The others say
 // what it may have received, and which lines showed what.
 
+// Several fields bound the commit index. Take a follower that has shown commit index 5, and then receives entries up to 7 with
+// leaderCommit 9:
+//
+//   - commit is the variable itself: 5 to 7.
+//   - commitLimit is what received messages allow: 7. It is kept apart, since the server may act on them after commit was narrowed.
+//   - commitBeforeRestart becomes 7 if it restarts now. The commit index may then be 0, while the state machine still has entry 7.
+//   - shownCommit only keeps the same commit from becoming a fact twice.
+//   - highestCommit and formerCommit say how long its log must stay; see infer_log_length.go.
+
 // server holds the possible values of one server's variables. A line narrows them to what it shows. A message, or a
 // stretch where lines may be missing, widens them. [Machine.Validate] says how the fields relate.
 type server struct {
@@ -20,16 +29,18 @@ type server struct {
 	logs    Logs
 
 	// configs are the configurations that may be in force, at beforeLine and onLine. 0 is any.
-	configs           [2]ConfigID
-	configAt          Ref         // the last line that showed configs[onLine]
-	configSince       Mark        // the first line that showed it
-	configWas         ConfigID    // the configuration before it
-	configIndex       uint64      // the entry that brought configs[onLine], or the log's end when a line showed it; with ConfigOnApply a lower bound; 0 if unknown
-	configRun         RunID       // the run of that entry; 0 if unknown
+	configs     [2]ConfigID
+	configAt    Ref      // the last line that showed configs[onLine]
+	configSince Mark     // the first line that showed it
+	configWas   ConfigID // the configuration before it
+	// configIndex is the entry that brought configs[onLine], or the end of the log when a line showed that configuration.
+	// With ConfigOnApply it is a lower bound. It is 0 if unknown.
+	configIndex       uint64
+	configRun         RunID       // the term of that entry, as a [Run]; 0 if unknown
 	lastConfigEntry   configEntry // the last entry that it wrote and that changes the voters
 	configAppliedAt   Ref         // the line where it applied a configuration that is not shown yet; otherwise 0
-	founding          founding
-	unexplainedConfig Mark // the line that showed configs[onLine] while its log was open; see [Machine.settleConfig]
+	founding          founding    // its configuration before the known entries; see config_from_log.go
+	unexplainedConfig Mark        // the line that showed configs[onLine] while its log was uncertain; see [Machine.checkDeferredConfig]
 
 	answers              // in its current term
 	laterAnswers answers // in a term that it may yet enter
@@ -42,7 +53,7 @@ type server struct {
 	commitLimitTerm     uint64 // the term of the latest leader among their senders
 	formerCommitLimit   uint64 // the value of commitLimit before that leader
 	commitBeforeRestart uint64 // the highest index that it may have known to be committed before its last restart
-	commitFromVotes     uint64 // the highest commit index that came with a vote; see [Message.relays]
+	commitFromVotes     uint64 // the highest commit index that came with a vote; see [Message.relaysCommit]
 
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
 	// An answer can be a vote or an acknowledgement from anybody.
@@ -55,7 +66,7 @@ type server struct {
 
 	proposals proposals // see [Machine.tracksProposals]
 
-	offers      []offered    // by ID: for what each server has last voted for it
+	offers      []offered    // by the ID of a voter: the log that this server offered for that voter's last vote
 	leaderships []leadership // the latest, oldest first
 
 	commitTerm    uint64 // the log of this term's leader has all that it may know to be committed; 0 if unknown
@@ -63,8 +74,8 @@ type server struct {
 
 	commitFall fall // only with [Profile.CommitMayFall]
 
-	shownCommit commitment // the last one that it has shown
-	ownCopy     ownCopy    // for the last term that it has led
+	shownCommit commitment // the last commit that it has shown at a known entry
+	ownCopy     ownCopy    // from where its commits needed its own copy, in the last term that it has led
 	disk        disk
 	snapshot    snapshot
 
@@ -72,9 +83,9 @@ type server struct {
 	storedTermUnknown  bool   // it has started, and no line has shown the term that it read back
 	unseenLeaderTerm   uint64 // it may have led any term up to this one without a line that names the term
 	wrongEntriesTerm   uint64 // the last term in which it has sent entries that contradict its log; 0 if there is none
-	timeoutTerm        uint64 // the term of its last Timeout
+	timeoutTerm        uint64 // the term of its last Timeout; 0 if no line has shown one
 	committableIndex   uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
-	nextSignatureIndex uint64 // the index of the next one, which it is about to append as leader; 0 if there is none
+	nextSignatureIndex uint64 // the index of the next signature, which it is about to append as leader; 0 if there is none
 	logShownAt         Ref    // the last line that showed its log, with no step after that
 	logEndTerm         uint64 // its term when a line last showed the end of its log
 	restartedAt        Ref    // the last line before which a restart was assumed
@@ -83,7 +94,7 @@ type server struct {
 
 	observerSince Ref // the line that made it an observer; 0 for a voter
 
-	highestCommit Bound   // that a line has shown since its last restart
+	highestCommit Bound   // the highest commit index that a line has shown since its last restart
 	formerCommit  Bound   // the highest that a line has shown before that restart
 	countedCommit uint64  // the highest commit index that it may have reached by counting, since it last won
 	stood         offered // the log with which it last stood for election; term 0 if no line shows that
@@ -95,18 +106,18 @@ type server struct {
 	// Only in a recording of states.
 	stored           State // what its last state shows of its disk; zero if nothing
 	storedBy         Mark
-	lastVote         ballot    // the last one that a state has shown as stored
+	lastVote         ballot    // the last vote that a state has shown as stored
 	candidacies      []offered // the latest, oldest first
 	campaignTerms    campaignTerms
-	isJoining        bool // it was started with other voters than the group, and has not shown those of its log since
+	isJoining        bool // it was started with other voters than the group, and has not shown the voters of its log since
 	configLags       bool // its last state has an earlier configuration than its log
-	hasAnsweredAhead bool // a call has shown a vote or a copy that its last state lacks
+	hasAnsweredAhead bool // a recorded RPC has shown a vote or a copy that its last state lacks
 
 	// Only with [Group.Implied].
 	candidacy     Message // the term and the log of its last election in which that log was known
 	resignedTerm  uint64  // the last term that it has led, and in which it was a follower afterwards
 	appendedTerm  uint64  // the last term in which a line has shown it appending as leader
-	truncation    Bound   // its last one; it removed no entry before N-1, since a line may name the last entry that stays
+	truncation    Bound   // the last cut of its log; it removed no entry before N-1, since a line may name the last entry that stays
 	termlessVotes Set     // who has voted for it since its last win, on a line without a term
 	owesAnswer    bool    // it has sent nothing since it received an AppendEntries
 }

@@ -39,7 +39,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 	if s.answered < s.term.Lo.N || s.answered == 0 { // the old answers are no longer needed
 		a = &s.answers
 	}
-	if term < a.answered {
+	if term < a.answered { // there is room for only one future term, the highest
 		return nil
 	}
 	if term > a.answered {
@@ -54,7 +54,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 // useAnswersOf makes the answers in a term the current ones.
 func (s *server) useAnswersOf(term uint64) {
 	switch term {
-	case s.answered:
+	case s.answered: // they are current already
 	case s.laterAnswers.answered:
 		s.answers, s.laterAnswers = s.laterAnswers, s.answers
 	default:

@@ -24,10 +24,11 @@ func (r *request) is(kind MessageType, from ID, term uint64) bool {
 // hidesEntries reports whether the line of a leader's request leaves open which entries it brings.
 func (r *request) hidesEntries() bool {
 	switch {
-	case r.Has&logPlace != logPlace, r.end() < r.LogIndex: // or its end is beyond any index
+	case r.Has&logPlace != logPlace, // the position is not shown
+		r.end() < r.LogIndex: // the sum has overflowed
 		return true
 	case r.Type == InstallSnapshotRequest:
-		return r.LogIndex == 0
+		return r.LogIndex == 0 // no snapshot ends at 0
 	}
 	return r.Has&MsgEntries == 0
 }

@@ -27,9 +27,9 @@ func (d deed) message() MessageType { return MessageType(d >> 56) }
 // peer returns the other end of the message; Nil if there is none.
 func (d deed) peer() ID {
 	if d.kind() == Receive {
-		return ID(d)
+		return ID(d) // Message.From
 	}
-	return ID(d >> 16)
+	return ID(d >> 16) // Message.To
 }
 
 // Bound is one end of a [Range], and the line that set it.
@@ -37,6 +37,9 @@ type Bound struct {
 	N  uint64
 	By Mark
 }
+
+// hasLine reports whether a line of the trace has set b. Otherwise b is only a default.
+func (b *Bound) hasLine() bool { return b.By.Ref != 0 }
 
 // raise lifts b to n, unless it is there already.
 func (b *Bound) raise(n uint64, by Mark) {
@@ -55,13 +58,17 @@ func exactly(n uint64, by Mark) Range { return Range{Bound{n, by}, Bound{n, by}}
 // unbounded holds every number.
 var unbounded = Range{Hi: Bound{N: Any}}
 
-func (r *Range) exact() bool            { return r.Lo.N == r.Hi.N }
-func (r *Range) is(n uint64) bool       { return r.Lo.N == n && r.Hi.N == n }
-func (r *Range) open() bool             { return r.Hi.N == Any }
+func (r *Range) exact() bool      { return r.Lo.N == r.Hi.N }
+func (r *Range) is(n uint64) bool { return r.Lo.N == n && r.Hi.N == n }
+
+// open reports whether r has no upper bound.
+func (r *Range) open() bool { return r.Hi.N == Any }
+
+// upTo widens r, so that the number may be as high as n.
 func (r *Range) upTo(n uint64, by Mark) { r.Hi.raise(n, by) }
 
 // shown reports whether Lo is what a line has shown last.
-func (r *Range) shown() bool { return r.Lo.By.Ref != 0 || r.exact() }
+func (r *Range) shown() bool { return r.Lo.hasLine() || r.exact() }
 
 // reaches reports whether the number may be as high as n.
 func (r *Range) reaches(n uint64) Truth {
@@ -85,10 +92,10 @@ func (r *Range) keeps(n uint64) Truth {
 // set narrows r to n. A bound that is n already keeps its line, since that was
 // the first to show it.
 func (r *Range) set(n uint64, by Mark) {
-	if r.Lo.N != n || r.Lo.By.Ref == 0 {
+	if r.Lo.N != n || !r.Lo.hasLine() {
 		r.Lo = Bound{n, by}
 	}
-	if r.Hi.N != n || r.Hi.By.Ref == 0 {
+	if r.Hi.N != n || !r.Hi.hasLine() {
 		r.Hi = Bound{n, by}
 	}
 }
