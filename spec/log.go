@@ -2,6 +2,9 @@ package spec
 
 // This file defines what the machine knows of one server's log. A trace does not show when a follower handles a request, so a
 // server has a small set of possible logs. 9@4 means entry 9, written in term 4.
+//
+// Three types build on each other. A [Tip] is an entry, and stands for everything before it too; see log_lineage.go. A [Log] is a
+// tip, and what may follow it. [Logs] is the set. A question about them has a [Truth] as its answer, which may be Unknown.
 
 // Log is one possible log of a server. Usually it is fully known: Base is the last entry and End its index. Otherwise
 // the entries after Base are unknown. For example, Base 5@2 and End 9 is a log of nine entries, of which the first
@@ -22,7 +25,7 @@ type Log struct {
 // wholeLog is the log that ends with t.
 func wholeLog(t Tip) Log { return Log{Base: t, End: t.Index} }
 
-// whole reports whether all of l is known.
+// whole reports whether the entry at End is known, so that no unknown entries follow Base. See also [Log.exact].
 func (l *Log) whole() bool { return l.Base.Index == l.End && (l.Base.Run != 0 || l.End == 0) }
 
 // mayBeLonger reports whether the server may have appended entries after End as leader.
@@ -126,8 +129,8 @@ func (ls *Logs) set(l Log, by Mark) {
 	}
 }
 
-// own reports whether the server may have appended entries of a term to l as leader.
-func (l *Log) own(term uint64) Truth {
+// mayHaveAppended is Unknown if the server may have appended entries of a term to l as leader, and otherwise Fails. Term 0 is any.
+func (l *Log) mayHaveAppended(term uint64) Truth {
 	mayBeThatTerm := term == 0 || l.Led == Any || l.Led == term
 	if l.mayBeLonger() && mayBeThatTerm {
 		return Unknown
@@ -139,13 +142,13 @@ func (l *Log) own(term uint64) Truth {
 func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 	switch {
 	case index > l.End:
-		return l.own(term)
-	case index > l.Base.Index:
+		return l.mayHaveAppended(term)
+	case index > l.Base.Index: // in the unknown part
 		if last, ok := m.Lineage.Term(l.Base); ok && term < last {
 			return Fails // terms never fall along a log
 		}
 		return Unknown
-	case m.Lineage.Covers(l.Base.Run, index):
+	case m.Lineage.Covers(l.Base.Run, index): // the fast path: among the entries of the last term of l
 		return Is(m.Lineage.runs[l.Base.Run].Term == term)
 	}
 	return m.Lineage.HasTerm(l.Base, index, term)
@@ -157,25 +160,25 @@ func (m *Machine) holds(l *Log, t Tip) Truth {
 	case t.Index == 0:
 		return Holds
 	case t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
-		// The fast path: t is in the last run of l.
+		// The fast path: t is among the entries of the last term of l.
 		return Holds
 	case t.Index > l.End && l.Led != Any: // past the end: only its own appends as leader can get there
 		term, _ := m.Lineage.Term(t)
-		return l.own(term)
-	case t.Run == 0:
+		return l.mayHaveAppended(term)
+	case !t.hasKnownTerm():
 		return Unknown
 	case t.Index <= l.Base.Index:
 		return m.Lineage.Same(l.Base, t, t.Index)
-	case l.Base.Run != 0 && m.Lineage.Same(l.Base, t, l.Base.Index) == Fails: // t is in the unknown part, but the known part already differs
+	case l.Base.hasKnownTerm() && m.Lineage.Same(l.Base, t, l.Base.Index) == Fails: // t is in the unknown part, but the known part already differs
 		return Fails
 	}
 	return Unknown
 }
 
 // is tests every possible log. It returns their common result, or Unknown if they disagree.
-func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
+func (ls *Logs) is(test func(l *Log) Truth) (truth Truth) {
 	for i := range ls.all() {
-		t := is(&ls.of[i])
+		t := test(&ls.of[i])
 		if i > 0 && t != truth {
 			return Unknown
 		}
@@ -193,6 +196,9 @@ func (ls *Logs) reach(index uint64) Truth {
 		return Is(index <= l.End)
 	})
 }
+
+// entriesOfTerm returns what the lines of all servers have shown of a term's entries and its leader. It is empty for an unknown term.
+func (m *Machine) entriesOfTerm(term uint64) *Run { return m.Lineage.Run(m.Lineage.Find(term)) }
 
 // leaderLog returns the log of the leader of a term up to an index, as far as it is known.
 func (m *Machine) leaderLog(term, index uint64) Tip {

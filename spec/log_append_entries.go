@@ -1,8 +1,11 @@
 package spec
 
 // This file computes the logs that a follower may have after a leader's request (raft.tla HandleAppendEntriesRequest, Raft §5.3
-// and Figure 13). It takes all entries of a request at once. raft.tla takes one at a time, so [Log.Least] says which logs a line
-// may show in between.
+// and Figure 13). Nothing is checked here; log_compare.go compares later lines with these logs.
+//
+// A follower may remove and append entries one at a time, and a line may show any log in between. Say its log ends at 7@1, and a
+// request brings 6@2 to 9@2. That adds two logs: the old one, which now ends anywhere from 5 to 7, and the leader's, which ends
+// anywhere from 5 to 9. [Log.Least] holds the lower limit. With [Profile.WholeRequests], only the final log is added.
 
 // allowHandling adds to ls every log that can result from handling r on one of its logs.
 func (m *Machine) allowHandling(ls *Logs, r *request) {
@@ -16,63 +19,72 @@ func (m *Machine) allowHandling(ls *Logs, r *request) {
 
 // addLogsAfter adds to ls every log that can result from handling r on l.
 func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
-	// t is the last entry of the request. Its term may have become known since the request arrived.
-	t := r.log
-	if t.Run == 0 {
-		t = m.leaderLog(r.Term, t.Index)
-		if t.Run == 0 && r.LastTerm != 0 {
-			t = m.saw(t.Index, r.LastTerm)
+	// last is the last entry of the request. Its term may have become known since the request arrived.
+	last := r.log
+	if !last.hasKnownTerm() {
+		last = m.leaderLog(r.Term, last.Index)
+		if !last.hasKnownTerm() && r.LastTerm != 0 {
+			last = m.saw(last.Index, r.LastTerm)
 		}
 	}
 	if r.Type == InstallSnapshotRequest {
-		if t.Run == 0 {
-			t = m.saw(t.Index, r.LogTerm)
+		if !last.hasKnownTerm() {
+			last = m.saw(last.Index, r.LogTerm)
 		}
-		if m.holds(l, t) != Holds { // otherwise it keeps its log
-			ls.add(wholeLog(t))
+		if m.holds(l, last) != Holds { // otherwise it keeps its log
+			ls.add(wholeLog(last))
 		}
 		return
 	}
-	whole := m.Group.Profile.WholeRequests
+	inOneStep := m.Group.Profile.WholeRequests
+
 	// The consistency check: l must have prevLogIndex@prevLogTerm.
-	has := m.hasEntry(l, r.LogIndex, r.LogTerm)
-	mayConflict := has != Holds && r.LogIndex <= l.End && l.End != Any
-	if mayConflict && !whole { // if it refuses, it may remove the conflicting entries now
+	hasPrev := m.hasEntry(l, r.LogIndex, r.LogTerm)
+	mayConflict := hasPrev != Holds && r.LogIndex <= l.End && l.End != Any
+	if mayConflict && !inOneStep { // if it refuses, it may remove the conflicting entries now
 		ls.add(Log{Base: l.Base, End: l.End, Least: r.LogIndex, Led: l.Led})
 	}
-	if has == Fails {
+	if hasPrev == Fails {
 		return
 	}
-	if l.whole() && l.Base.Run == t.Run { // it goes on along the same branch
-		if t.Index > l.End && whole {
-			ls.add(Log{Base: t, End: t.Index})
-		} else if t.Index > l.End {
-			ls.add(Log{Base: t, End: t.Index, Least: l.End + 1})
+
+	// The common case: l and the request end in the same term, so nothing conflicts, and l can only grow.
+	if l.whole() && l.Base.Run == last.Run {
+		if last.Index > l.End && inOneStep {
+			ls.add(Log{Base: last, End: last.Index})
+		} else if last.Index > l.End {
+			ls.add(Log{Base: last, End: last.Index, Least: l.End + 1})
 		}
 		return
 	}
-	switch m.holds(l, t) {
+
+	// Otherwise the result depends on whether l has the entries already.
+	switch m.holds(l, last) {
 	case Holds:
-		return // all of it is there already
+		return // a repeated or late request changes nothing
 	case Unknown:
 		// It may have these entries already. Then it keeps its log, including what follows them.
 		keeps := *l
-		if t.Run != 0 && t.Index > l.Base.Index {
-			keeps.Base = t
+		if last.hasKnownTerm() && last.Index > l.Base.Index {
+			keeps.Base = last
 		}
-		keeps.End = max(keeps.End, t.Index)
+		keeps.End = max(keeps.End, last.Index)
 		ls.add(keeps)
 	}
-	if t.Run == 0 {
-		m.addPartialLog(ls, l, r, whole)
+	if !last.hasKnownTerm() {
+		m.addPartialLog(ls, l, r, inOneStep)
 		return
 	}
-	// Otherwise it drops what conflicts, and ends up with the leader's log up to t.
-	next := wholeLog(t)
-	if !whole { // a line may show any step between
+	m.addLeadersLog(ls, l, r, last, inOneStep)
+}
+
+// addLeadersLog adds the logs of a follower that drops the conflicting entries of l, and takes the leader's up to last.
+func (m *Machine) addLeadersLog(ls *Logs, l *Log, r *request, last Tip, inOneStep bool) {
+	next := wholeLog(last)
+	if !inOneStep { // a line may show any step between
 		next.setShortestEnd(r.LogIndex)
-		if c, ok := m.Lineage.Common(l.Base, t); ok {
-			next.setShortestEnd(c.Index)
+		if shared, ok := m.Lineage.Common(l.Base, last); ok { // matching entries after prevLogIndex stay too
+			next.setShortestEnd(shared.Index)
 		}
 		if l.End != Any && l.End >= next.Least { // its own entries may be removed one by one
 			ls.add(Log{Base: l.Base, End: l.End, Least: next.Least, Led: l.Led})
@@ -82,7 +94,7 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 }
 
 // addPartialLog adds the log that results from a request whose entry terms are not all known.
-func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, whole bool) {
+func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, inOneStep bool) {
 	prev := m.saw(r.LogIndex, r.LogTerm)
 	// If l already ends in the leader's term, it is a prefix of the leader's log. So the new log is known up to there, not
 	// only up to prev.
@@ -91,7 +103,7 @@ func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, whole bool) {
 		prev = l.Base
 	}
 	next := Log{Base: prev, End: r.end()}
-	if !whole {
+	if !inOneStep {
 		next.setShortestEnd(r.LogIndex)
 	}
 	ls.add(next)
@@ -105,10 +117,10 @@ func (m *Machine) logsAfterPending(s *server) Logs {
 		return anyLog(m.by)
 	}
 	// One request may make an earlier one fit, so repeat until no new log appears.
-	for had := 0; all.n > had; {
-		had = all.n
+	for countBefore := 0; all.n > countBefore; {
+		countBefore = all.n
 		for k := range s.leaderRequests.of {
-			if r := &s.leaderRequests.of[k]; r.Term >= s.term.Lo.N {
+			if r := &s.leaderRequests.of[k]; r.Term >= s.term.Lo.N { // s must refuse the request of an earlier term
 				m.allowHandling(&all, r)
 			}
 		}
@@ -116,7 +128,7 @@ func (m *Machine) logsAfterPending(s *server) Logs {
 	return all
 }
 
-// saw returns the position of an entry that a line names by index and term.
+// saw records in the lineage that the entry index@term exists, and returns it. Log Matching reports a contradiction.
 func (m *Machine) saw(index, term uint64) Tip {
 	t, agrees := m.Lineage.Saw(index, term, m.ref)
 	if !agrees {
@@ -125,7 +137,7 @@ func (m *Machine) saw(index, term uint64) Tip {
 	return t
 }
 
-// extend appends an entry of a term to the log that ends with t.
+// extend records in the lineage that an entry of a term follows t, and returns that entry. Log Matching reports a contradiction.
 func (m *Machine) extend(t Tip, term uint64) Tip {
 	next, agrees := m.Lineage.Extend(t, term, m.ref)
 	if !agrees {

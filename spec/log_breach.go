@@ -3,34 +3,35 @@ package spec
 // This file explains a log that its server cannot have. log_compare.go has found that; here we pick the rule that was broken, and
 // the request that led to it.
 
-// reportWrongLog reports a last entry that s cannot have. rule is set for a vote request. If s wrongly accepted or removed
-// entries, it returns the part of the log that is still known.
-func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (took Tip) {
-	shorter, _ := m.Lineage.At(s.logs.lastShown().Base, index)
-	if m.quiet {
-		return shorter
+// reportWrongLog reports a last entry, index@term, that s cannot have. rule is set for a vote request, and nil if it must be picked
+// here. If s wrongly accepted or removed entries, the result is the part of its log that is still known.
+func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (knownPart Tip) {
+	cutAtIndex, _ := m.Lineage.At(s.logs.lastShown().Base, index)
+	if m.quiet { // the line already has a finding
+		return cutAtIndex
 	}
 	last := m.position(index, term)
 	l := s.logs.lastShown()
 	var r *request
 	if rule == nil {
-		if s.leads() && l.whole() && index <= l.End {
+		if s.leads() && l.whole() && index <= l.End { // a leader has removed or replaced entries
 			m.noteLeaderCut(s, l.Base, index, term)
-			return shorter
+			return cutAtIndex
 		}
 		rule, r = m.logRule(s, l, index)
 	}
 	b := m.broken(rule, s)
 	m.becauseSent(b, r)
+	// Work out how much of the old log is left.
 	switch rule {
 	case PrevMatch:
-		if at, known := m.Lineage.At(l.Base, r.LogIndex); known { // in the leader's log they follow a different entry
+		if at, known := m.Lineage.At(l.Base, r.LogIndex); known { // in the leader's log, the accepted entries follow another one
 			term, _ := m.Lineage.Term(m.leaderLog(r.Term, r.LogIndex+1))
 			m.noteDivergence(s.id, r.LogIndex+1, term, at)
 		}
-		took, _ = m.Lineage.At(l.Base, min(r.LogIndex, l.Base.Index)) // it still has what it had before those entries
+		knownPart, _ = m.Lineage.At(l.Base, min(r.LogIndex, l.Base.Index)) // it still has what it had before those entries
 	case TruncateNeedsConflict, TruncateAtConflict:
-		took = shorter
+		knownPart = cutAtIndex
 	}
 	m.logMessage(b, s, r, last)
 	fields := []Field{FieldLastIndex, FieldLastTerm, FieldMessageIndex, FieldMessageLogTerm}
@@ -38,7 +39,7 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (too
 		fields = []Field{FieldTerm, FieldLastIndex, FieldLastTerm}
 	}
 	m.finish(b, sprintf("shows a log that ends at %s", last), fields...)
-	return took
+	return knownPart
 }
 
 // checkLastTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
@@ -61,7 +62,7 @@ func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
 // Leader Append-Only reports it.
 func (m *Machine) noteLeaderCut(s *server, old Tip, index, term uint64) {
 	now, ok := m.Lineage.At(old, index)
-	if term != 0 && (!ok || m.Lineage.HasTerm(old, index, term) != Holds) {
+	if term != 0 && (!ok || m.Lineage.HasTerm(old, index, term) != Holds) { // the entry at index was replaced
 		now = m.saw(index, term)
 	}
 	m.AddFact(&Fact{Kind: LogMoved, Server: s.id, Term: s.term.Lo.N, OldTip: old, Tip: now})
@@ -83,11 +84,11 @@ func (m *Machine) logRule(s *server, l *Log, index uint64) (*Rule, *request) {
 		if r.Type != AppendEntriesRequest || r.Term < s.term.Lo.N {
 			continue
 		}
-		refuses := m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails
+		mustRefuse := m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails
 		switch {
-		case refuses && index > r.LogIndex && index <= r.end(): // it took entries that it had to refuse
+		case mustRefuse && index > r.LogIndex && index <= r.end(): // it took entries that it had to refuse
 			return PrevMatch, r
-		case !refuses && index <= l.End && m.conflicts(l, m.leaderLog(r.Term, r.end())): // it had to truncate, but did so in the wrong place
+		case !mustRefuse && index <= l.End && m.conflicts(l, m.leaderLog(r.Term, r.end())): // it had to truncate, but not there
 			return TruncateAtConflict, r
 		}
 	}
@@ -106,12 +107,12 @@ func (m *Machine) conflicts(l *Log, t Tip) bool {
 func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 	name := m.Name(s.id)
 	had := m.logText(s.logs.lastShown())
-	may := m.logsText(&s.logs)
-	b.Allowed = "a log that ends at " + may
+	possible := m.logsText(&s.logs)
+	b.Allowed = "a log that ends at " + possible
 	switch b.Rule {
 	case CandidateOffersOwnLog:
-		b.Message = sprintf("server %s asked for votes with a log that ends at %s; its own ends at %s", name, last, may)
-		b.Allowed = "a request with " + may
+		b.Message = sprintf("server %s asked for votes with a log that ends at %s; its own ends at %s", name, last, possible)
+		b.Allowed = "a request with " + possible
 	case LeaderEntryTerm:
 		b.Message = sprintf("leader %s of term %d shows a new last entry %s; a leader's new entries have its own term", name, s.term.Lo.N, last)
 		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
@@ -123,14 +124,18 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 			name, m.position(r.LogIndex, r.LogTerm), last, had)
 		b.Allowed = sprintf("%s → %s reject", name, m.Name(r.From))
 	case TruncateAtConflict:
-		b.Message = sprintf("server %s changed its log from %s to %s; it must truncate at the first conflict with its leader's entries, which end at %d", name, had, last, m.written(r.end()))
+		b.Message = sprintf("server %s changed its log from %s to %s; it must truncate at the first conflict with its leader's entries, which end at %d",
+			name, had, last, m.written(r.end()))
 	case TruncateNeedsConflict:
-		b.Message = sprintf("server %s shortened its log from %s to %s; no entry that its leader sent conflicts with one of its own", name, had, last)
+		b.Message = sprintf("server %s shortened its log from %s to %s; no entry that its leader sent conflicts with one of its own",
+			name, had, last)
 		b.Help = "it may be truncating at the end of every request instead of at the first conflict; a late request then removes entries"
 	default:
-		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries", name, s.role, had, last, s.term.Lo.N)
+		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries",
+			name, s.role, had, last, s.term.Lo.N)
 		if m.ofState { // states do not show who has sent what
-			b.Message = sprintf("the log of server %s, %s, went from %s to %s; no leader of term %d has shown such entries", name, s.role, had, last, s.term.Lo.N)
+			b.Message = sprintf("the log of server %s, %s, went from %s to %s; no leader of term %d has shown such entries",
+				name, s.role, had, last, s.term.Lo.N)
 		}
 	}
 }
@@ -138,9 +143,11 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 // reportCommittedCut reports a log that lost what its server knew to be committed.
 func (m *Machine) reportCommittedCut(s *server, index, term uint64) {
 	if b := m.breaks(TruncateKeepsCommitted, s, Fails); b != nil {
-		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(s.logs.lastShown()), m.position(index, term), m.written(s.commit.Lo.N))
-		if l := s.logs.lastShown(); s.logs.any || l.End == Any || l.End <= index {
-			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed", m.Name(s.id), m.position(index, term), m.written(s.commit.Lo.N))
+		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed",
+			m.Name(s.id), m.logText(s.logs.lastShown()), m.position(index, term), m.written(s.commit.Lo.N))
+		if l := s.logs.lastShown(); s.logs.any || l.End == Any || l.End <= index { // no longer log is known that the message could name
+			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed",
+				m.Name(s.id), m.position(index, term), m.written(s.commit.Lo.N))
 		}
 		b.Allowed = sprintf("removing entries after %d only", m.written(s.commit.Lo.N))
 		m.finish(b, sprintf("shows a log that ends at %d", m.written(index)), FieldLastIndex, FieldCommit)
@@ -160,7 +167,8 @@ func (m *Machine) reportWrongEntry(s *server, index, term uint64, rule *Rule) {
 	case SendsWithinLog:
 		b.Message = sprintf("leader %s sent %s entries up to %d; its own log %s", m.Name(s.id), m.Name(msg.To), m.written(index), own)
 	case ConflictRemoved:
-		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), m.written(index), term, own)
+		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's",
+			m.Name(s.id), m.written(index), term, own)
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 		m.noteKeptConflict(s, index)
 	case ApplyOwnLog:
@@ -173,7 +181,8 @@ func (m *Machine) reportWrongEntry(s *server, index, term uint64, rule *Rule) {
 		b.Message = sprintf("server %s took a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.written(index), term, own)
 		fields = []Field{FieldLastIndex, FieldSnapshotIndex, FieldSnapshotTerm}
 		if m.action.Kind == Send {
-			b.Message = sprintf("leader %s sent %s a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.Name(msg.To), m.written(index), term, own)
+			b.Message = sprintf("leader %s sent %s a snapshot that ends at %d@%d; its log %s",
+				m.Name(s.id), m.Name(msg.To), m.written(index), term, own)
 			fields = []Field{FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm}
 		}
 	default:
@@ -191,7 +200,7 @@ func (m *Machine) noteKeptConflict(s *server, index uint64) {
 	if !one || !l.whole() || !known {
 		return
 	}
-	if s.disk.proof.Index >= index {
+	if s.disk.proof.Index >= index { // s has acknowledged the entry
 		m.AddFact(&Fact{Kind: Disowned, Server: s.id, Term: s.term.Lo.N, Tip: at, Index: index})
 	}
 	if next, ok := m.Lineage.At(l.Base, index+1); ok { // its later entries follow a different entry than in other logs
@@ -202,8 +211,8 @@ func (m *Machine) noteKeptConflict(s *server, index uint64) {
 // becauseSent adds a request of a leader or a candidate to the evidence, if there is one.
 func (m *Machine) becauseSent(b *Breach, r *request) {
 	switch {
-	case r == nil:
-	case r.Type <= PreVoteResponse:
+	case r == nil: // there is nothing to cite
+	case r.Type <= PreVoteResponse: // a request for a vote or a pre-vote
 		m.because(b, r.by, sprintf("term %d, last %s", r.Term, m.position(r.LogIndex, r.LogTerm)))
 	case r.Type == InstallSnapshotRequest:
 		m.because(b, r.by, sprintf("term %d, a snapshot up to %s", r.Term, m.position(r.LogIndex, r.LogTerm)))

@@ -4,23 +4,14 @@ import "slices"
 
 // This file compares what a line shows of a log, such as "it ends at 9@4", with the logs that its server may have (see log.go). It
 // keeps those that fit. If none does, log_breach.go reports why.
+//
+// A line may show the end of a log, which goes to [Machine.claimLog], or one entry, which goes to [Machine.claimEntryTerm]. Both
+// use [Machine.keep] to drop the logs that do not fit. Throughout, term 0 means that the line does not show the term.
 
 // claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
-	// The last entry cannot be from a future term. And a candidate cannot have one from its own term, because only the
-	// winner writes those.
 	term := c.lastTerm()
-	switch {
-	case term < s.term.Lo.N:
-	case term > s.term.Hi.N:
-		m.checkEntryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
-	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
-		if m.Group.OfStates {
-			m.reportCandidateWithEntry(s, c)
-			break
-		}
-		m.requireRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
-	}
+	m.checkTermOfLastEntry(s, c, term)
 	if m.showsDeposedLeader(s) {
 		m.keepOwnLog(s)
 	}
@@ -30,7 +21,7 @@ func (m *Machine) claimLog(s *server, c *State) {
 	}
 	s.logShownAt = m.ref
 	isStateOfLeader := m.ofState && c.Role == Leader
-	switch { // everything it appended as leader is visible now
+	switch { // all appends so far are visible now; decide which ones may follow without a line
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
 		s.allowAppendsIn(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
 	case s.roles.has(Leader):
@@ -38,6 +29,22 @@ func (m *Machine) claimLog(s *server, c *State) {
 		m.compareGrowth(s, c.LastIndex)
 	default:
 		s.stopAppending()
+	}
+}
+
+// checkTermOfLastEntry checks that the last entry of s is not from a future term. Nor can a candidate have one from its own term,
+// because only the winner writes those.
+func (m *Machine) checkTermOfLastEntry(s *server, c *State, term uint64) {
+	switch {
+	case term < s.term.Lo.N: // any server may have entries of earlier terms
+	case term > s.term.Hi.N:
+		m.checkEntryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
+	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
+		if m.Group.OfStates { // the same rule, worded for a trace without messages
+			m.reportCandidateWithEntry(s, c)
+			break
+		}
+		m.requireRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 }
 
@@ -60,10 +67,11 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 	sameEnd := one && l.End == index && l.Base.Index == index
 	if sameEnd && (term == 0 || m.lastTerm(l) == term) {
 		l.ruleOutShorter()
-		return // as before
+		return
 	}
+	// The log has changed. Look for a possible log that ends there.
 	was := *s.logs.lastShown()
-	choices := s.logs.n
+	oldCount := s.logs.n
 	if m.tryLastRequest(s, index, term) || m.tryLogEnd(s, index, term) {
 		// The request that brought these entries may have a send but no receipt.
 		for i := 0; m.deliversOnSend() && i < len(s.leaderRequests.of); i++ {
@@ -71,7 +79,7 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 				m.noteAssumedDelivery(s, r.by)
 			}
 		}
-		m.noteLogChange(s, &was, choices, index)
+		m.noteLogChange(s, &was, oldCount, index)
 		return
 	}
 	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
@@ -83,14 +91,14 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 		}
 	}
 	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
-	took := m.reportWrongLog(s, index, term, rule)
+	knownPart := m.reportWrongLog(s, index, term, rule)
 	if term != 0 {
-		took = m.saw(index, term)
+		knownPart = m.saw(index, term)
 	}
-	if took.Run == 0 {
-		took = Tip{}
+	if !knownPart.hasKnownTerm() {
+		knownPart = Tip{}
 	}
-	s.logs.set(Log{Base: took, End: index}, m.by)
+	s.logs.set(Log{Base: knownPart, End: index}, m.by)
 }
 
 // mayCutAsLeader reports whether a short log is left to Leader Append-Only, which reports a leader whose longer log is known. A
@@ -153,7 +161,7 @@ func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
 		// The line shows the log halfway through a request, or after a crash. Cut l at index.
 		l.End = index
 		l.ruleOutShorter()
-		if index >= l.Base.Index {
+		if index >= l.Base.Index { // only unknown entries are cut off
 			break
 		}
 		at, ok := m.Lineage.At(l.Base, index)
@@ -186,11 +194,11 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 		return false
 	}
 	// If this line shows the end of the log, a pending request cannot have changed that.
-	late := m.logsAfterPending(s)
-	shown := s.logShownAt == m.ref
+	afterPending := m.logsAfterPending(s)
+	lineShowsEnd := s.logShownAt == m.ref
 	end := s.logs.lastShown().End
-	return m.narrow(s, &late, func(l *Log) bool {
-		if !shown {
+	return m.narrow(s, &afterPending, func(l *Log) bool {
+		if !lineShowsEnd {
 			return fit(l)
 		}
 		return m.tryEndingAt(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
@@ -200,7 +208,7 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 // narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
 func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	logs := from.all()
-	moved := from != &s.logs || from.any
+	changed := from != &s.logs || from.any
 	// "Any log" is tried as one log with an unknown end, which fit can fill in.
 	if from.any {
 		m.open[0] = Log{End: Any}
@@ -214,10 +222,10 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	for i := range logs {
 		*l = logs[i]
 		if !fit(l) {
-			moved = true
+			changed = true
 			continue
 		}
-		moved = moved || *l != logs[i]
+		changed = changed || *l != logs[i]
 		if !slices.Contains(s.logs.of[:n], *l) {
 			s.logs.of[n] = *l // n <= i, so no unread log is overwritten
 			n++
@@ -228,7 +236,7 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	}
 	s.logs.n = n
 	s.logs.any = false
-	if moved {
+	if changed {
 		s.logs.by = m.by
 		m.allowLogsOnDisk(s)
 	}
@@ -236,20 +244,20 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 }
 
 // noteLogChange counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
-// first of the logs that s may have had, and choices is their number; 0 means any log.
-func (m *Machine) noteLogChange(s *server, old *Log, choices int, index uint64) {
+// first of the logs that s may have had, and oldCount is their number; 0 means any log.
+func (m *Machine) noteLogChange(s *server, old *Log, oldCount int, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
 	m.followConfig(s)
 	switch {
-	case choices == 0 || !one:
+	case oldCount == 0 || !one: // the log before or after the change is unknown
 		m.decide(AppendNeedsRequest, Unknown)
 		return
 	case s.leads() && index > old.End:
 		m.decide(LeaderEntryTerm, Holds)
 		m.noteNewerEntry(s, index)
-		m.noteGrowth(old, l, choices == 1)
-	case s.leads():
+		m.noteGrowth(old, l, oldCount == 1)
+	case s.leads(): // the rules below are for followers
 	case index > old.End && l.mayBeLonger(): // it may have appended them itself as leader
 		m.decide(AppendNeedsRequest, Unknown)
 	case index > old.End:
@@ -262,17 +270,17 @@ func (m *Machine) noteLogChange(s *server, old *Log, choices int, index uint64) 
 	m.decide(TruncateKeepsCommitted, Is(index >= s.commit.Lo.N))
 }
 
-// noteGrowth records in the lineage that a leader's log grew from old to l. sure is false if it may have had another log.
-func (m *Machine) noteGrowth(old, l *Log, sure bool) {
-	if !l.ledKnownTerm() || l.Base.Run == 0 {
+// noteGrowth records in the lineage that a leader's log grew from old to l.
+func (m *Machine) noteGrowth(old, l *Log, oldIsCertain bool) {
+	if !l.ledKnownTerm() || !l.Base.hasKnownTerm() {
 		return
 	}
 	// These are the first entries of its term, so the term's run begins right after the old log.
-	if sure && old.whole() && old.Base.Run != l.Base.Run {
+	if oldIsCertain && old.whole() && old.Base.Run != l.Base.Run {
 		m.extend(old.Base, l.Led)
 	}
 	r := m.Lineage.Run(l.Base.Run)
-	if r.Low == 0 {
+	if r.Low == 0 { // no entry of the term was known
 		r.Low = l.End
 	}
 	r.End = max(r.End, l.End)
@@ -280,9 +288,10 @@ func (m *Machine) noteGrowth(old, l *Log, sure bool) {
 
 // claimEntryTerm checks the claim that s has an entry of a term at an index.
 func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
+	// The fast path: only one log is possible, and it has the entry.
 	if l, one := s.logs.one(); one {
 		has := m.hasEntry(l, index, term)
-		wentOnAppending := has == Unknown && l.Led == term && index > l.End
+		wentOnAppending := has == Unknown && l.Led == term && index > l.End // as leader, since its log was last shown
 		if wentOnAppending && m.lastTerm(l) == term {
 			l.Base = m.saw(index, term)
 			l.End = index

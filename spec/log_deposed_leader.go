@@ -5,6 +5,9 @@ import "slices"
 // This file checks the requests that a leader sends after it has stepped down; see [Profile.SendsAfterStepDown]. Such a request is
 // merely a delayed message if the server could have built it while it led. An entry or a commit index that it has learned since is
 // dangerous, because the receiver may still be in the old term.
+//
+// So the machine keeps a [leadership] from each election on, and raises its limits while the server leads. Afterwards,
+// [Machine.sentAfterStepDown] recognizes a late request, and [Machine.checkLateSend] compares it with those limits.
 
 // leadership is the most that a server may have known while it led a term; see [Profile.SendsAfterStepDown].
 type leadership struct {
@@ -22,13 +25,14 @@ func (m *Machine) beginLeadership(s *server) {
 		return
 	}
 	commit := max(s.commit.Hi.N, s.commitBeforeRestart)
-	if l, one := s.logs.one(); one && !l.mayBeLonger() {
+	if l, one := s.logs.one(); one && !l.mayBeLonger() { // it cannot have committed more than its log holds
 		commit = min(commit, l.End)
 	}
-	s.leaderships = append(s.leaderships[max(0, len(s.leaderships)+1-maxLeaderships):], leadership{term: s.term.Lo.N, commit: Bound{commit, m.by}})
+	recent := s.leaderships[max(0, len(s.leaderships)+1-maxLeaderships):]
+	s.leaderships = append(recent, leadership{term: s.term.Lo.N, commit: Bound{commit, m.by}})
 }
 
-// leadership returns that of a term, or nil if it is not known.
+// leadership returns what s may have known while it led a term, or nil if there is no record of that.
 func (s *server) leadership(term uint64) *leadership {
 	for i := range slices.Backward(s.leaderships) {
 		if s.leaderships[i].term == term {
@@ -47,12 +51,13 @@ func (s *server) allowCountedCommit(n uint64, by Mark) {
 	}
 }
 
-// recordLeadership records what leader s has committed and heard so far.
+// recordLeadership raises the limits of the current leadership of s to its commit index and its matchIndexes.
 func (s *server) recordLeadership() {
 	led := s.leadership(s.term.Lo.N)
 	if led == nil {
 		return
 	}
+	// A snapshot holds only committed entries, and a vote may have brought a commit index too.
 	led.commit.raise(max(s.commit.Lo.N, s.snapshot.covers.Lo.N, s.commitFromVotes), s.commit.Lo.By)
 	for id := range s.match {
 		if id == len(led.match) {
@@ -71,7 +76,7 @@ func (m *Machine) showsDeposedLeader(s *server) bool {
 // every entry of its own term, and none of a later one.
 func (m *Machine) keepOwnLog(s *server) {
 	term := s.term.Lo.N
-	newest := m.leaderLog(term, m.Lineage.Run(m.Lineage.Find(term)).End)
+	newest := m.leaderLog(term, m.entriesOfTerm(term).End)
 	m.narrow(s, &s.logs, func(l *Log) bool {
 		l.noteReaches(newest.Index)
 		return m.lastTerm(l) <= term && m.holds(l, newest) != Fails
@@ -85,10 +90,10 @@ func (m *Machine) checkLateSend(s *server, msg *Message) {
 		return
 	}
 	led := s.leadership(msg.Term)
-	if led != nil && s.term.Lo.N == msg.Term {
+	if led != nil && s.term.Lo.N == msg.Term { // s is still in that term, so its last acknowledgements may be uncounted
 		m.countAcknowledgements(s)
 	}
-	if led == nil || led.commit.N == Any {
+	if led == nil || led.commit.N == Any { // no limit is known
 		m.decide(lateRequestFromOwnTerm, Unknown)
 		return
 	}
@@ -97,9 +102,10 @@ func (m *Machine) checkLateSend(s *server, msg *Message) {
 		match = led.match[msg.To]
 	}
 	const limit = "it had committed at most %d while it led"
+	// Without a prevLogIndex, the receiver commits whatever it has. That is safe only up to what it has acknowledged.
 	lacksConsistencyCheck := msg.Type == HeartbeatRequest && msg.Has&MsgLogIndex == 0
 	switch {
-	case msg.Type == InstallSnapshotRequest && msg.LogIndex > led.commit.N:
+	case msg.Type == InstallSnapshotRequest && msg.LogIndex > led.commit.N: // a snapshot holds only committed entries
 		m.reportLate(s, sprintf("a snapshot up to %d", m.written(msg.LogIndex)), sprintf(limit, m.written(led.commit.N)), led.commit)
 	case msg.Commit > led.commit.N:
 		m.reportLate(s, sprintf("leaderCommit %d", m.written(msg.Commit)), sprintf(limit, m.written(led.commit.N)), led.commit)
@@ -112,11 +118,11 @@ func (m *Machine) checkLateSend(s *server, msg *Message) {
 
 // entryOfSuccessor returns an entry in a request that the leader of its term cannot have had; term 0 if there is none.
 func (m *Machine) entryOfSuccessor(msg *Message) (index, term uint64) {
-	previous, known := m.Lineage.Term(m.leaderLog(msg.Term, msg.LogIndex))
+	leadersPrevTerm, known := m.Lineage.Term(m.leaderLog(msg.Term, msg.LogIndex))
 	namesPrevious := msg.LogIndex > 0 && msg.LogTerm != 0
-	differs := known && namesPrevious && msg.LogTerm != previous
+	prevDiffers := known && namesPrevious && msg.LogTerm != leadersPrevTerm
 	switch {
-	case differs || msg.LogTerm > msg.Term:
+	case prevDiffers || msg.LogTerm > msg.Term:
 		return msg.LogIndex, msg.LogTerm
 	case msg.LastTerm > msg.Term:
 		return msg.LogIndex + msg.Entries, msg.LastTerm
@@ -130,7 +136,8 @@ func (m *Machine) reportLate(s *server, what, why string, commit Bound) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("server %s sent %s a request of term %d with %s after it had stepped down; %s", m.Name(s.id), m.Name(msg.To), msg.Term, what, why)
+	b.Message = sprintf("server %s sent %s a request of term %d with %s after it had stepped down; %s",
+		m.Name(s.id), m.Name(msg.To), msg.Term, what, why)
 	m.BecauseLeader(b, msg.Term)
 	m.because(b, commit.By, sprintf("commit at most %d", m.written(commit.N)))
 	b.Allowed = sprintf("a request that it could have built while it led term %d", msg.Term)
@@ -141,14 +148,14 @@ func (m *Machine) reportLate(s *server, what, why string, commit Bound) {
 // sentAfterStepDown reports whether a message may be left over from an earlier leadership or candidacy; see
 // [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
 func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
-	past := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
+	hasLeftTerm := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		steppedDown := past || s.is(Leader) != Holds
+		steppedDown := hasLeftTerm || s.is(Leader) != Holds
 		return steppedDown && m.mayHaveLed(s, msg.Term)
 	case RequestVoteRequest:
-		if v, proven := s.disk.vote(msg.Term); past {
-			return !proven || v.candidate == s.id
+		if vote, isOnDisk := s.disk.vote(msg.Term); hasLeftTerm { // only a vote for another server rules out that it campaigned then
+			return !isOnDisk || vote.candidate == s.id
 		}
 		// It may have campaigned in its current term, and the election is over.
 		if msg.Term != s.term.Lo.N || !s.vote.may(s.id) {
@@ -164,7 +171,8 @@ func (m *Machine) mayHaveLed(s *server, term uint64) bool {
 	if leader := m.leaderOf(term); leader != Nil {
 		return leader == s.id
 	}
-	unseen := term <= s.unseenLeaderTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
-	over := term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id)
-	return unseen && over
+	mayHaveWonUnseen := term <= s.unseenLeaderTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
+	// In its current term, a former leader is a follower that has voted for itself.
+	leadershipIsOver := term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id)
+	return mayHaveWonUnseen && leadershipIsOver
 }

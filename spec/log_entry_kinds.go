@@ -2,6 +2,8 @@ package spec
 
 // This file remembers which recent entries are commands or signatures. With [Profile.AppliesCommandsOnly], a state machine may
 // skip a no-op but never a command. With [Profile.SignedCommits], elections compare the last signatures.
+//
+// m.kinds is the ring buffer of log_hashes.go, with the kind of an entry in place of its hash.
 
 // maxKindSearch is how many entries are searched for one of a kind. It bounds the work for a damaged index.
 const maxKindSearch = 1 << 10
@@ -28,10 +30,11 @@ func (m *Machine) lastOfKind(log Tip, after uint64, kind EntryKind) *content {
 	return nil
 }
 
-// skipsCommand reports whether the state machine of s would have to skip a known command to reach an index, which breaks the rule.
+// skipsCommand reports a breach of rule, and returns true, if the state machine of s must skip a known command to reach an index.
 // what describes the current step for the message. It is a format, in which %d stands for the step's own index.
 func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string) bool {
-	if index <= s.applied.Hi.N || m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 {
+	mayLoadSnapshotUnseen := m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 // which skips commands legally
+	if index <= s.applied.Hi.N || mayLoadSnapshotUnseen {
 		return false
 	}
 	log, known := m.committedLog(s, index)
@@ -41,7 +44,8 @@ func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string)
 	}
 	if b := m.broken(rule, s); b != nil {
 		what = sprintf(what, m.written(m.action.Index))
-		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, m.written(skipped.index), m.written(s.applied.Hi.N))
+		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d",
+			m.Name(s.id), what, m.written(skipped.index), m.written(s.applied.Hi.N))
 		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", m.written(skipped.index)))
 		b.Allowed = sprintf("applying entry %d first", m.written(skipped.index))
 		b.About = "skipped command"
@@ -50,17 +54,17 @@ func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string)
 	return true
 }
 
-// committedLog returns the entry at an index up to which the step of s needs its log to be committed. If that log is unknown,
-// the entry on the line says what comes before it, and so does any server's commit.
+// committedLog returns the committed entry at an index. It looks in the log of s. If that is unknown, it looks in the log that ends
+// with the entry on the line, or else in the log that some server has committed last.
 func (m *Machine) committedLog(s *server, index uint64) (at Tip, known bool) {
 	if at, known = m.entryAt(s, index); known {
 		return at, true
 	}
-	log := Tip{m.stated.index, m.stated.run}
+	log := Tip{m.stated.index, m.stated.run} // the last commit that became a fact
 	if a := m.action; a.Term != 0 {
 		log = Tip{a.Index, m.Lineage.Find(a.Term)}
 	}
-	if log.Run == 0 || log.Index < index {
+	if !log.hasKnownTerm() || log.Index < index {
 		return Tip{}, false
 	}
 	return m.Lineage.At(log, index)
@@ -68,7 +72,7 @@ func (m *Machine) committedLog(s *server, index uint64) (at Tip, known bool) {
 
 // lastSignature returns the index of the last entry that is known to count for s in an election, if its log is l.
 func (m *Machine) lastSignature(s *server, l *Log) uint64 {
-	if s.committableIndex != 0 {
+	if s.committableIndex != 0 { // a line has shown it
 		return s.committableIndex
 	}
 	if e := m.lastOfKind(l.Base, 0, Signature); e != nil {

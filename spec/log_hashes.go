@@ -8,11 +8,12 @@ type Contents struct {
 	slots []content // len is a power of two; slot of index i is i mod len
 }
 
+// content is one slot of the ring. index and run identify the entry, as in a [Tip].
 type content struct {
 	index uint64
 	run   RunID
 	by    ID   // who showed it
-	fresh bool // no line has shown it applied, with a hash. The states of releases without this field cannot tell.
+	fresh bool // no line has shown it applied with a hash yet; false in the saved states of older releases
 	hash  uint64
 	ref   Ref
 }
@@ -37,13 +38,13 @@ func (c *Contents) Put(t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy
 	return c.put(maxContents, t, hash, ref, by)
 }
 
-func (c *Contents) put(most int, t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
+func (c *Contents) put(maxSlots int, t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
 	if c.slots == nil {
 		c.slots = make([]content, 8)
 	}
 	slot := c.slot(t.Index)
 	// The ring starts small and doubles on a collision, so a quiet group needs little memory.
-	for slot.index != 0 && slot.index != t.Index && len(c.slots) < most {
+	for slot.index != 0 && slot.index != t.Index && len(c.slots) < maxSlots {
 		old := c.slots
 		c.slots = make([]content, 2*len(old))
 		for _, s := range old {
@@ -53,7 +54,7 @@ func (c *Contents) put(most int, t Tip, hash uint64, ref Ref, by ID) (earlier Re
 		}
 		slot = c.slot(t.Index)
 	}
-	if slot.index == t.Index && slot.run == t.Run && *slot != (content{}) {
+	if slot.index == t.Index && slot.run == t.Run && *slot != (content{}) { // the same entry was shown before
 		return slot.ref, slot.by, slot.hash == hash
 	}
 	if slot.index <= t.Index { // an old entry must not evict a newer one
@@ -66,7 +67,7 @@ func (c *Contents) slot(index uint64) *content { return &c.slots[index&uint64(le
 
 // at returns what is remembered of the entry t, or nil.
 func (c *Contents) at(t Tip) *content {
-	if c.slots == nil || t.Run == 0 {
+	if c.slots == nil || !t.hasKnownTerm() {
 		return nil
 	}
 	if slot := c.slot(t.Index); slot.index == t.Index && slot.run == t.Run {

@@ -13,6 +13,8 @@ import (
 // In Raft, an index and a term identify an entry and everything before it. One leader appends all entries of a term,
 // in order. So it is enough to store one [Run] per term: its first index and the entry before that. A log is then
 // just its last entry, a [Tip]. Looking up an index or comparing two logs walks over terms, never over entries.
+// For example, the logs 1@1 2@1 3@2 and 1@1 2@1 3@3 4@3 are three runs. The runs of terms 2 and 3 both have Low 3 and Parent 2@1.
+// A run is rooted if its start is known like that. A line that shows only 9@5 gives a run that is not rooted.
 //
 // Log Matching holds as long as every new piece agrees with the lineage. If one does not, the term gets a second run,
 // a variant. Later lines are then checked against what the trace claims.
@@ -22,7 +24,7 @@ type Lineage struct {
 
 	varied []uint64 // terms that have more than one run
 	free   []RunID  // the places of runs that were forgotten; see [Lineage.Forget]
-	kept   int      // how many terms were left then
+	kept   int      // how many terms the last Forget has left
 
 	cachedTerm uint64 // the last term looked up; most lines repeat it
 	cachedRun  RunID
@@ -39,6 +41,9 @@ type Tip struct {
 	Run   RunID
 }
 
+// hasKnownTerm reports whether t is an entry whose term is known. It is false for the empty log.
+func (t Tip) hasKnownTerm() bool { return t.Run != 0 }
+
 // Run is the stretch of entries of one term. A watcher holds thousands, so the small fields stand together.
 type Run struct {
 	Term   uint64
@@ -49,8 +54,9 @@ type Run struct {
 	Leader ID     // who led the term; Nil if not known
 	Rooted bool   // Low is the run's first index and Parent the entry before it
 
-	// watched: the trace shows the election of its leader. Lines have then shown the kinds of the entries after untold,
-	// which is in an earlier run, up to told. byPromise: some of them only by not calling them configurations.
+	// These fields say where a configuration entry may hide; see config_from_log.go. watched: the trace shows the election of
+	// the term's leader. The kinds of the entries from index untold+1 to told are then known. byPromise: some of them count as
+	// ordinary entries only because no line calls them configurations.
 	watched, byPromise bool
 	untold, told       uint64
 
@@ -77,7 +83,7 @@ func (l *Lineage) Find(term uint64) RunID {
 	return l.cachedRun
 }
 
-// Open returns the current run of a term, and creates an unplaced one if needed. Term 0 has no entries and no run.
+// Open returns the current run of a term, and creates one without entries if needed. Term 0 has no entries and no run.
 func (l *Lineage) Open(term uint64) RunID {
 	if id := l.Find(term); id != 0 || term == 0 {
 		return id
@@ -120,6 +126,7 @@ func (l *Lineage) Forget(latest int, held func() map[RunID]bool) {
 		*r = Run{}
 		l.free = append(l.free, id)
 	}
+	// Cut the links to the forgotten runs.
 	for i := range l.runs {
 		r := &l.runs[i]
 		if l.runs[r.Parent.Run].Term == 0 {
@@ -301,6 +308,7 @@ func (l *Lineage) root(r *Run, t Tip, ref Ref) {
 	r.Low = t.Index + 1
 	r.End = max(r.End, t.Index)
 	r.Ref = cmp.Or(r.Ref, ref)
+	// Set the shortcut [Run.far].
 	if p := &l.runs[t.Run]; p.Rooted && p.Low <= t.Index {
 		r.far = t.Run
 		r.skips = 1
@@ -331,7 +339,7 @@ func (l *Lineage) Extend(t Tip, term uint64, ref Ref) (Tip, bool) {
 // Learn records that the log which ends with t has an entry of a term at an index. That
 // may show where a run begins, and what it follows.
 func (l *Lineage) Learn(t Tip, index, term uint64, ref Ref) {
-	for range l.runs {
+	for range l.runs { // the bound guards against cycles
 		if t.Run == 0 || index >= t.Index {
 			return
 		}

@@ -6,12 +6,12 @@ package spec
 // checkEntriesInRow checks that the entries which a request lists follow its prevLogIndex.
 func (m *Machine) checkEntriesInRow(s *server, a *Action) {
 	msg := &a.Message
-	if msg.Has&MsgLogIndex == 0 || msg.Entries != uint64(len(a.Entries)) {
+	if msg.Has&MsgLogIndex == 0 || msg.Entries != uint64(len(a.Entries)) { // the line lacks prevLogIndex, or lists only some entries
 		return
 	}
 	for i := range a.Entries {
 		index, due := a.Entries[i].Index, msg.LogIndex+uint64(i)+1
-		if index == due || index == 0 {
+		if index == due || index == 0 { // 0: not shown
 			continue
 		}
 		if b := m.breaks(SendsOwnLog, s, Fails); b != nil {
@@ -36,14 +36,15 @@ func (m *Machine) foreignEntry(a *Action) (index, term uint64) {
 		if index == 0 || term == 0 {
 			return false
 		}
-		leaders, known := m.Lineage.Term(m.leaderLog(msg.Term, index))
-		return known && leaders != term
+		leadersTerm, known := m.Lineage.Term(m.leaderLog(msg.Term, index))
+		return known && leadersTerm != term
 	}
 	for i := range a.Entries {
 		if e := &a.Entries[i]; isForeign(e.Index, e.Term) {
 			return e.Index, e.Term
 		}
 	}
+	// The line may show only the term of the last entry.
 	if end := msg.LogIndex + msg.Entries; msg.Has&MsgLogIndex != 0 && msg.Entries > 0 && isForeign(end, msg.LastTerm) {
 		return end, msg.LastTerm
 	}
@@ -60,6 +61,7 @@ func (m *Machine) noteWrongRequest(s *server, a *Action) {
 // checkArrivesAsSent checks that the entries which s receives are those of the leader's log.
 func (m *Machine) checkArrivesAsSent(s *server, a *Action) {
 	msg := &a.Message
+	// Only the log of the term's leader is known. A request that was wrong from the start was judged when it was sent.
 	if m.leaderOf(msg.Term) != msg.From || m.server(msg.From).wrongEntriesTerm == msg.Term {
 		return
 	}

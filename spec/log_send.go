@@ -5,7 +5,7 @@ package spec
 
 // checkSendsAsLeader checks AppendEntries, heartbeats and snapshots.
 func (m *Machine) checkSendsAsLeader(s *server, msg *Message) {
-	if s.role == Leader && s.roles.has(Leader) {
+	if s.role == Leader && s.roles.has(Leader) { // the fast path of requireLeader
 		m.decide(AppendFromLeader, Holds)
 	} else {
 		m.requireLeader(s, AppendFromLeader, sent[msg.Type])
@@ -14,6 +14,7 @@ func (m *Machine) checkSendsAsLeader(s *server, msg *Message) {
 	if msg.Has&MsgLeaderMatch != 0 {
 		m.checkKeepsMatch(s, msg.To, msg)
 	}
+	// Check the entries or the snapshot, and then leaderCommit. logPlace means that the line shows both an index and its term.
 	switch {
 	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex+msg.Entries > 0:
 		m.checkSendsEntries(s, msg)
@@ -38,7 +39,7 @@ func (m *Machine) checkSendsAsLeader(s *server, msg *Message) {
 
 // checkSendsEntries checks that the entries which a request names are in the log of s.
 func (m *Machine) checkSendsEntries(s *server, msg *Message) {
-	names := func(index, term uint64) {
+	checkHasEntry := func(index, term uint64) {
 		if term > msg.Term && m.needsPendingRequest(s, index, term) {
 			s.ruleOutPendingRequests() // taking one would have made it a follower in the entry's term
 			m.reportWrongEntry(s, index, term, SendsOwnLog)
@@ -46,7 +47,7 @@ func (m *Machine) checkSendsEntries(s *server, msg *Message) {
 		m.claimEntryTerm(s, index, term, SendsOwnLog)
 	}
 	if msg.LogIndex > 0 {
-		names(msg.LogIndex, msg.LogTerm)
+		checkHasEntry(msg.LogIndex, msg.LogTerm)
 		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
@@ -54,7 +55,7 @@ func (m *Machine) checkSendsEntries(s *server, msg *Message) {
 	m.checkEntriesInRow(s, m.action)
 	end := msg.LogIndex + msg.Entries
 	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
-		names(end, msg.LastTerm)
+		checkHasEntry(end, msg.LastTerm)
 	}
 	if truth := m.reaches(s, end); truth == Fails {
 		m.reportWrongEntry(s, end, 0, SendsWithinLog)
@@ -78,15 +79,17 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 // checkHeartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
 // prevLogIndex to protect the receiver.
 func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
+	// Messages without a line may have acknowledged more; see infer_unseen_requests.go.
 	acknowledgedUnseen := s.anyAnswer || msg.Commit < s.newerEntryIndex
 	if acknowledgedUnseen || m.mayHaveUnseenRequest(s) || msg.Has&MsgLogIndex != 0 {
 		return
 	}
-	k := s.matchOf(msg.To).Hi
-	if b := m.breaks(SendsOwnCommit, s, Is(msg.Commit <= k.N)); b != nil {
-		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d", m.Name(s.id), m.Name(msg.To), m.written(msg.Commit), m.Name(msg.To), m.written(k.N))
-		m.because(b, k.By, sprintf("matchIndex of %s is %d", m.Name(msg.To), m.written(k.N)))
-		b.Allowed = sprintf("a leaderCommit of at most %d", m.written(k.N))
+	match := s.matchOf(msg.To).Hi
+	if b := m.breaks(SendsOwnCommit, s, Is(msg.Commit <= match.N)); b != nil {
+		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d",
+			m.Name(s.id), m.Name(msg.To), m.written(msg.Commit), m.Name(msg.To), m.written(match.N))
+		m.because(b, match.By, sprintf("matchIndex of %s is %d", m.Name(msg.To), m.written(match.N)))
+		b.Allowed = sprintf("a leaderCommit of at most %d", m.written(match.N))
 		m.finish(b, sprintf("sends leaderCommit %d", m.written(msg.Commit)), FieldMessageCommit)
 	}
 }
@@ -94,7 +97,7 @@ func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
 // checkAnswersLeader checks a follower's acknowledgement or refusal against its log.
 func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
 	switch {
-	case msg.Has&MsgSuccess == 0:
+	case msg.Has&MsgSuccess == 0: // the line does not show the result
 		return
 	case !msg.Success:
 		// A refusal may name one of the follower's entries, to help the leader find the conflict.
@@ -109,36 +112,41 @@ func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
 		m.requireRole(s, Follower, StepDownOnAppend, "accepts entries")
 	}
 	s.inferRole(Follower, m.by)
-	// Acknowledging 7 in term 3 claims that s has the log of the leader of term 3, up to entry 7.
-	t := m.leaderLog(msg.Term, msg.Match)
-	if l, one := s.logs.one(); one && m.holds(l, t) == Holds {
-		l.noteReaches(t.Index)
+	m.checkHasAcknowledgedLog(s, msg)
+}
+
+// checkHasAcknowledgedLog checks that s has what it acknowledges. Acknowledging 7 in term 3 claims that s has the log of the leader
+// of term 3, up to entry 7.
+func (m *Machine) checkHasAcknowledgedLog(s *server, msg *Message) {
+	acked := m.leaderLog(msg.Term, msg.Match)
+	if l, one := s.logs.one(); one && m.holds(l, acked) == Holds {
+		l.noteReaches(acked.Index)
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
-	if l, one := s.logs.one(); one && m.holds(l, t) == Unknown {
+	if l, one := s.logs.one(); one && m.holds(l, acked) == Unknown { // the request may still reveal a mismatch
 		m.checkAcceptsAfterPrev(s, msg)
 	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
 	if m.keep(s, func(l *Log) bool {
-		h := m.holds(l, t)
-		if h == Unknown {
+		hasAcked := m.holds(l, acked)
+		if hasAcked == Unknown {
 			truth = Unknown
-			if t.Run != 0 {
-				l.Base = t
-				l.End = max(l.End, t.Index)
+			if acked.hasKnownTerm() {
+				l.Base = acked
+				l.End = max(l.End, acked.Index)
 			}
 		}
-		l.noteReaches(t.Index)
-		return h != Fails
+		l.noteReaches(acked.Index)
+		return hasAcked != Fails
 	}) {
 		m.decide(AckMatchesLog, truth)
 		return
 	}
 	if b := m.breaks(AckMatchesLog, s, Fails); b != nil {
 		b.Message = sprintf("server %s told leader %s of term %d that it holds the log up to %s; its own %s",
-			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(t), m.hasAt(s, t.Index))
+			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(acked), m.hasAt(s, acked.Index))
 		m.becauseSent(b, s.leaderRequests.last(AppendEntriesRequest, Nil, 0))
 		b.Allowed = "acknowledging only entries that match the leader's log"
 		m.finish(b, sprintf("acknowledges %d", m.written(msg.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageResult)

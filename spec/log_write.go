@@ -7,7 +7,8 @@ import "slices"
 
 // clientRequest replays a leader appending entries, or preparing to.
 func (m *Machine) clientRequest(s *server, a *Action) {
-	if !m.between { // the step changes neither its term nor its role
+	// The step changes neither the term nor the role. So unless the line has shown the state before it, take those from after it.
+	if !m.between {
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
 	m.requireLeader(s, EntryOrigin, "appends a new entry")
@@ -15,7 +16,7 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 	if hasAppended && a.shows(HasTerm) && !m.mayBootstrap(s.term.Lo.N) { // whatever lines are missing, it claims to lead
 		m.noteLeader(s.id, s.term.Lo.N)
 	}
-	if m.ignoresSuccessor(s) {
+	if m.ignoresSuccessor(s) { // a later leader's request has arrived, and s has not handled it
 		m.keepOwnLog(s)
 	}
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
@@ -32,7 +33,7 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 
 // checkLeadersEntry checks that a new entry of a leader has its term.
 func (m *Machine) checkLeadersEntry(s *server, e *Entry) {
-	if e.Kind == Signature && s.nextSignatureIndex == 0 && m.showsCommittable() {
+	if e.Kind == Signature && s.nextSignatureIndex == 0 && m.showsCommittable() { // only with [Profile.SignedCommits]
 		s.nextSignatureIndex = e.Index
 	}
 	l, one := s.logs.one()
@@ -42,7 +43,8 @@ func (m *Machine) checkLeadersEntry(s *server, e *Entry) {
 		return
 	}
 	if b := m.breaks(LeaderEntryTerm, s, Is(e.Term == s.term.Lo.N)); b != nil {
-		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term", m.Name(s.id), s.term.Lo.N, e.Term)
+		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term",
+			m.Name(s.id), s.term.Lo.N, e.Term)
 		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
 		m.finish(b, sprintf("appends an entry of term %d", e.Term), FieldTerm, FieldEntryTerm)
 	}
@@ -58,16 +60,21 @@ func (m *Machine) checkWrites(s *server, a *Action) {
 		if e.Kind == Configuration {
 			m.noteConfigWritten(s, e)
 		}
-		before := uint64(0)
+		prevTerm := uint64(0)
 		if i > 0 {
-			before = a.Entries[i-1].Term
+			prevTerm = a.Entries[i-1].Term
 		}
-		m.checkEntryAllowed(s, e, before)
+		m.checkEntryAllowed(s, e, prevTerm)
 	}
+	m.checkLogAfterWrites(s, a)
+}
+
+// checkLogAfterWrites checks where the written entries stand in the log of s, and moves its end there.
+func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
 	last := &a.Entries[len(a.Entries)-1]
 	leaderStores := a.Flags&(Persisting|Durable) != 0 && s.leads()
 	switch {
-	case a.Flags&Tentative != 0:
+	case a.Flags&Tentative != 0: // the write may still fail
 		return
 	case leaderStores && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
 		return // a leader writes to its disk in the background, and has appended more since
@@ -79,35 +86,36 @@ func (m *Machine) checkWrites(s *server, a *Action) {
 	}
 	m.checkContiguous(s, &a.Entries[0])
 	l, one := s.logs.one()
-	was := l.Base
-	led := l.Led
-	follow := one && l.whole() && a.Entries[0].Index == l.End+1
+	end := l.Base
+	ledTerm := l.Led
+	appendsAtEnd := one && l.whole() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
 		m.checkLogEnd(s, last.Index, last.Term, nil)
 	}
-	if m.isFaulty() && follow { // the write was not allowed, but it happened: continue from it
+	if m.isFaulty() && appendsAtEnd { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
-			was = m.extend(was, a.Entries[i].Term)
+			end = m.extend(end, a.Entries[i].Term)
 		}
-		s.logs.set(Log{Base: was, End: was.Index, Led: led}, m.by)
+		s.logs.set(Log{Base: end, End: end.Index, Led: ledTerm}, m.by)
 	}
 }
 
-// checkEntryAllowed checks that an entry's term is between that of the previous entry and the server's current term. before
-// is the term of the previous entry, or 0 to look it up in the log.
-func (m *Machine) checkEntryAllowed(s *server, e *Entry, before uint64) {
+// checkEntryAllowed checks that an entry's term is between the previous entry's term and the server's current term. If prevTerm
+// is 0, it is looked up in the log.
+func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 	if e.Term == 0 {
 		return
 	}
 	l, one := s.logs.one()
 	followsLog := one && e.Index > 0 && l.Base.Index == e.Index-1
-	if before == 0 && followsLog {
-		before = m.lastTerm(l)
+	if prevTerm == 0 && followsLog {
+		prevTerm = m.lastTerm(l)
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
 	after := &m.action.After
-	// A program may write its first entries in term 0.
+	// If the line itself shows a current term below that of its last entry, no unseen term explains it. Term 0 is exempt, since a
+	// program may write its first entries in it.
 	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
 	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
 	if needsLaterTerm && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
@@ -115,15 +123,17 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, before uint64) {
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
-		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's", m.Name(s.id), s.term.Hi.N, m.written(e.Index), e.Term)
+		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's",
+			m.Name(s.id), s.term.Hi.N, m.written(e.Index), e.Term)
 		m.because(b, s.term.Hi.By, sprintf("term %d", s.term.Hi.N))
 		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldTerm)
 	}
-	if before == 0 {
+	if prevTerm == 0 {
 		return
 	}
-	if b := m.breaks(TermsNondecreasing, s, Is(e.Term >= before)); b != nil {
-		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log", m.Name(s.id), m.written(e.Index), e.Term, m.written(e.Index-1), before)
+	if b := m.breaks(TermsNondecreasing, s, Is(e.Term >= prevTerm)); b != nil {
+		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log",
+			m.Name(s.id), m.written(e.Index), e.Term, m.written(e.Index-1), prevTerm)
 		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldLastIndex)
 	}
 }
@@ -132,18 +142,19 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, before uint64) {
 func (m *Machine) checkContiguous(s *server, e *Entry) {
 	truth := s.logs.reach(max(e.Index, 1) - 1)
 	if truth == Fails { // a pending request may have filled the gap
-		late := m.logsAfterPending(s)
-		truth = late.reach(e.Index - 1)
+		afterPending := m.logsAfterPending(s)
+		truth = afterPending.reach(e.Index - 1)
 	}
 	if b := m.breaks(Contiguous, s, truth); b != nil {
-		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap", m.Name(s.id), m.written(e.Index), m.logsText(&s.logs))
+		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap",
+			m.Name(s.id), m.written(e.Index), m.logsText(&s.logs))
 		m.finish(b, sprintf("writes entry %d", m.written(e.Index)), FieldEntryIndex, FieldLastIndex)
 	}
 }
 
 // checkShownEntries checks the entries on a line against the server's log, and records their contents.
 func (m *Machine) checkShownEntries(s *server, a *Action) {
-	if a.Kind == Apply {
+	if a.Kind == Apply { // commit_apply.go checks applied entries
 		return
 	}
 	if a.Flags&Tentative == 0 {
@@ -161,19 +172,19 @@ func (m *Machine) checkHoldsEntries(s *server, a *Action) {
 		rule = SendsOwnLog
 	}
 	// Received entries are not in the log yet, and those of a leftover message may be gone from it.
-	own := a.Kind != Receive && !(m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, &a.Message))
+	areInOwnLog := a.Kind != Receive && !(m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, &a.Message))
 	for i := range a.Entries {
 		e := &a.Entries[i]
-		if e.Index == 0 || e.Term == 0 {
+		if e.Index == 0 || e.Term == 0 { // the line does not identify the entry
 			continue
 		}
-		if own {
+		if areInOwnLog {
 			m.claimEntryTerm(s, e.Index, e.Term, rule)
 			if l, one := s.logs.one(); one && i > 0 && a.Entries[i-1].Term != e.Term { // the entry before the first one of a term
 				m.Lineage.Learn(l.Base, e.Index-1, a.Entries[i-1].Term, m.ref)
 			}
 		}
-		if own && a.Kind == Send {
+		if areInOwnLog && a.Kind == Send {
 			m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: a.Message.Term, Tip: Tip{e.Index, m.Lineage.Find(e.Term)}, Index: e.Index})
 		}
 		m.checkHoldsContents(s, e)
@@ -183,7 +194,7 @@ func (m *Machine) checkHoldsEntries(s *server, a *Action) {
 // checkHoldsContents compares the contents of an entry with what earlier lines showed.
 func (m *Machine) checkHoldsContents(s *server, e *Entry) {
 	t := Tip{e.Index, m.Lineage.Find(e.Term)}
-	if t.Run == 0 {
+	if !t.hasKnownTerm() {
 		return
 	}
 	if e.HasHash {
