@@ -8,25 +8,33 @@ import (
 
 // This file widens the possible states of a server by what it may have done between two of its lines: an election, an append or a
 // restart. If the trace promises a line for every step, that is almost nothing.
+//
+// m.believes(ShowsVote) means that every vote has a line: the adapter promises that, and the machine's [Reading] trusts the promise.
+// For each promise that is not believed, [Machine.widenByUnloggedSteps] widens a variable before the line is judged. The try
+// methods run later, and only for a value that nothing else explains.
 
-// everything is what a log must promise so that nothing happens between two lines.
-const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSends | ShowsLastIndex | ShowsConfig | ShowsRestart | ShowsApply | ShowsSnapshots
+// everything is what a trace must promise so that nothing happens between two lines.
+const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSends | ShowsLastIndex | ShowsConfig |
+	ShowsRestart | ShowsApply | ShowsSnapshots
 
-// widenByUnloggedSteps widens the state of s by the steps that the log does not promise to show.
+// widenByUnloggedSteps widens the state of s by the steps that the trace does not promise to show.
 func (m *Machine) widenByUnloggedSteps(s *server) {
+	// The snapshot and the state machine.
 	if !m.believes(ShowsSnapshots) {
 		s.snapshot.covers.upTo(Any, m.by)
 	}
 	switch {
-	case m.believes(ShowsApply|ShowsRestart) || !s.applied.shown():
+	case m.believes(ShowsApply|ShowsRestart) || !s.applied.shown(): // lastApplied changes only on lines, or is unknown anyway
 	case m.believes(ShowsApply|ShowsReceives) && m.Group.Recorded: // a restart without a line can only take the state machine back
 		s.applied.Lo = Bound{}
 	default:
 		s.applied = unbounded
 	}
-	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest {
+	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest { // all other steps have lines
 		return
 	}
+
+	// Messages and restarts.
 	if !m.seesReceipts() {
 		s.anyRequest = true
 		s.anyAnswer = true
@@ -35,13 +43,21 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 	if !m.believes(ShowsRestart) && !stillLeads {
 		s.commit.Lo.N = 0 // a restart forgets it
 	}
+
+	// Elections. If each message has a line at one end, those lines limit what s can have won.
 	if m.deliversOnSend() {
 		m.allowOwnSteps(s)
 		return
 	}
+	m.allowUnseenElections(s)
+	m.allowUnseenRequests(s) // last, since it depends on the roles
+}
+
+// allowUnseenElections widens the term, the role, the vote and the configuration of s, as far as they may change without a line.
+func (m *Machine) allowUnseenElections(s *server) {
 	// Whole elections may be hidden: s may have won one and appended entries.
 	if !m.believes(ShowsRole | ShowsTerm) {
-		if s.roles != only(Leader) || !m.believes(ShowsTerm) {
+		if s.roles != only(Leader) || !m.believes(ShowsTerm) { // otherwise it can have led only its present term
 			s.allowAppendsIn(Any)
 		}
 		s.roles = everyRole
@@ -52,9 +68,8 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 		s.vote.Any = true
 	}
 	if !m.believes(ShowsConfig) {
-		s.configs = [2]ConfigID{}
+		s.configs = [2]ConfigID{} // unknown
 	}
-	m.allowUnseenRequests(s)
 }
 
 // allowDroppingUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
@@ -72,15 +87,15 @@ func (m *Machine) allowDroppingUnsigned(s *server) {
 func (m *Machine) allowOwnSteps(s *server) {
 	s.term.upTo(Any, m.by)
 	if m.Group.Shows&ShowsConfig == 0 {
-		s.configs = [2]ConfigID{}
+		s.configs = [2]ConfigID{} // unknown
 	}
 	// It can campaign by itself. But to lead it needs votes, and those would have left a line.
-	anyVotes := s.anyAnswer || m.votesUnseen()
-	mayLead := s.roles.has(Leader) || anyVotes || m.mayWin(s) != Fails
+	mayHaveUnseenVotes := s.anyAnswer || m.votesUnseen()
+	mayLead := s.roles.has(Leader) || mayHaveUnseenVotes || m.mayWin(s) != Fails
 	s.roles |= everyRole &^ only(Leader)
 	if mayLead {
 		s.roles = everyRole
-		s.matchOf(s.id).upTo(Any, m.by)
+		s.matchOf(s.id).upTo(Any, m.by) // a leader counts its own log without a message
 		s.allowAppendsIn(Any)
 	}
 	m.allowUnseenRequests(s)
@@ -128,13 +143,14 @@ func (m *Machine) allowLaterTerms(s *server) {
 	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
 	s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
 	s.term.upTo(s.chunksReceivedTerm.N, s.chunksReceivedTerm.By)
-	watched := !s.anyRequest && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
-	awaitsChunkAnswers := s.chunksSentTerm != 0 && s.chunksSentTerm >= s.term.Lo.N
+	seesItsSteps := !s.anyRequest && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
+	awaitsChunkAnswers := s.chunksSentTerm != 0 && s.chunksSentTerm >= s.term.Lo.N // only the first chunk of a snapshot has lines
 	everyKindShown := m.believes(ShowsPreVote) && !m.electionsOnly() && !awaitsChunkAnswers
 	switch {
-	case watched && everyKindShown: // every message that can carry a term is shown, so the highest of them is the limit
-	case watched && m.allShown() && m.action.Flags&(Unplaced|Ahead) == 0:
-		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
+	case seesItsSteps && everyKindShown: // every message that can carry a term is shown, so the highest of them is the limit
+	case seesItsSteps && m.allShown() && m.action.Flags&(Unplaced|Ahead) == 0:
+		// A message of a kind that is not shown may bring a term. But all servers have lines, in order, so some line has shown it.
+		s.term.upTo(m.begun, m.by)
 	default: // an unseen message, or a server without lines, may bring any term
 		s.term.upTo(Any, m.by)
 	}
@@ -150,14 +166,14 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 // allShown reports whether every server that a line names has all its lines in this group. A single server may
 // have peers that no line names.
 func (m *Machine) allShown() bool {
-	silent := func(s *server) bool { return s == nil || !s.hasLines }
+	lacksLines := func(s *server) bool { return s == nil || !s.hasLines }
 	g := m.Group
 	allNamed := !g.Split && (g.Servers() > 1 || g.Declared())
-	return allNamed && len(m.servers) > g.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
+	return allNamed && len(m.servers) > g.Servers() && !slices.ContainsFunc(m.servers[1:], lacksLines) // id 0 is Nil
 }
 
 // tryLaterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
-// if c shows the term, or if s is still in its old term after the step.
+// if a new term would have a line, if c shows the term, or if s is still in its old term after the step.
 func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	after := &m.action.After
 	staysInTerm := after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N
@@ -181,9 +197,10 @@ func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 // tryUnseenRestart tries to explain a claim by a restart without a line, and reports whether that is possible. The
 // server keeps its disk. It assumes at most one restart per line.
 func (m *Machine) tryUnseenRestart(s *server) bool {
-	// Once the line has shown the state before its step, there is no room left for a restart.
 	restartsHaveLines := m.believes(ShowsRestart) || m.hasConvention(conventions.Restarts)
-	if restartsHaveLines || s.restartedAt == m.ref || m.between {
+	alreadyAssumed := s.restartedAt == m.ref
+	showedStateBefore := m.between // no restart fits between that state and the step
+	if restartsHaveLines || alreadyAssumed || showedStateBefore {
 		return false
 	}
 	s.restartedAt = m.ref

@@ -6,8 +6,11 @@ import (
 )
 
 // This file works out a server's present and earlier configurations from the entries in its log. So majorities can be checked even
-// if no line repeats the voters after a restart, a snapshot or a truncation. config_from_log.go explains the opaque prefix and the
-// base configuration.
+// if no line repeats the voters after a restart, a snapshot or a truncation.
+//
+// The opaque prefix of a log is the part that may hold configuration entries which no line has shown. A server's base configuration,
+// s.founding, stands for that prefix; see config_from_log.go. m.firstConfig has the voters of the group's first election. The two may
+// differ for a newcomer, which is a server that was started in order to join the group.
 
 // configHistory returns the configurations in a log of s, the last one first, as far back as all are known. The one with
 // which s started has no entry, and so the index 0.
@@ -18,9 +21,9 @@ func (m *Machine) configHistory(s *server, l *Log) []configEntry {
 		return nil
 	}
 	opaque := m.opaquePrefixByPromise(l.Base)
-	entries, all := m.configsAfter(l.Base, opaque)
-	if first := m.configUpTo(s, l.Base, opaque); all && first != nil {
-		entries = append(entries, configEntry{config: first.config, ref: first.by.Ref, by: first.by.server()})
+	entries, allAreKnown := m.configsAfter(l.Base, opaque)
+	if base := m.configUpTo(s, l.Base, opaque); allAreKnown && base != nil {
+		entries = append(entries, configEntry{config: base.config, ref: base.by.Ref, by: base.by.server()})
 	}
 	return entries
 }
@@ -28,10 +31,11 @@ func (m *Machine) configHistory(s *server, l *Log) []configEntry {
 // opaquePrefixByPromise is [Machine.opaquePrefix], but relies on the promise that each configuration entry has a line. So an entry without
 // any line, such as the no-op of an election, hides none.
 func (m *Machine) opaquePrefixByPromise(log Tip) uint64 {
-	mayLeaveJointUnseen := m.tracksProposals() && m.hasSeenJoint()
+	mayLeaveJointUnseen := m.tracksProposals() && m.hasSeenJoint() // see infer_joint_exit.go
 	if !m.promisesProposedChanges() || mayLeaveJointUnseen {
 		return m.opaquePrefix(log)
 	}
+	// Walk back over the terms that the trace shows from their elections on.
 	for r := m.Lineage.Run(log.Run); r.watched && r.untold < log.Index; r = m.Lineage.Run(log.Run) {
 		log, _ = m.Lineage.At(log, r.untold)
 	}
@@ -63,23 +67,23 @@ func (m *Machine) configUpTo(s *server, log Tip, index uint64) *founding {
 }
 
 // firstConfigOf returns the configuration that s has before its first configuration entry, or nil if that is not known. A
-// snapshot replaces the one with which s was started by that of its leader.
+// snapshot replaces the configuration with which s was started by the leader's.
 func (m *Machine) firstConfigOf(s *server) *founding {
-	own, groups := &s.founding, &m.firstConfig
+	own, ofGroup := &s.founding, &m.firstConfig
 	startedOtherwise := func(o *server) bool {
 		return o != nil && o.founding.config != 0 && !m.sameVoters(o.founding.config, own.config)
 	}
 	switch {
-	case !s.snapshot.mayHaveArrived() || !slices.ContainsFunc(m.servers, startedOtherwise):
+	case !s.snapshot.mayHaveArrived() || !slices.ContainsFunc(m.servers, startedOtherwise): // no snapshot can have changed it
 		return own
-	case groups.config == 0 || !m.isBeforeLeaders(own.tip):
+	case ofGroup.config == 0 || !m.isBeforeLeaders(own.tip): // a snapshot may have, and the result is unknown
 		return nil
-	case m.sameVoters(own.config, groups.config):
+	case m.sameVoters(own.config, ofGroup.config):
 		return own
-	case s.snapshot.by.Ref > own.by.Ref:
-		return groups
+	case s.snapshot.by.Ref > own.by.Ref: // s has installed a snapshot since
+		return ofGroup
 	}
-	return nil
+	return nil // a snapshot may have arrived, and may or may not be installed
 }
 
 // recallConfig takes the configuration of s from its log, if no line shows it.
@@ -94,7 +98,7 @@ func (m *Machine) recallConfig(s *server) {
 		return
 	}
 	last := &history[0]
-	if s.config() == 0 {
+	if s.config() == 0 { // the current line shows none either
 		s.configs[onLine], s.configIndex, s.configRun = last.config, last.tip.Index, last.tip.Run
 		s.configSince = Mark{last.ref, deedOf(&Action{Server: last.by})}
 	}
@@ -121,9 +125,9 @@ func (m *Machine) staysVoter(s *server) bool {
 		return false
 	}
 	history := m.configHistory(s, l)
-	lacks := func(e configEntry) bool { return !m.Group.ConfigOf(e.config).IsVoter(s.id) }
-	removes := func(e configEntry) bool { return lacks(e) && m.mayHold(s, e.tip) != Holds }
-	isVoterByEntry := len(history) > 0 && history[0].tip.Index > 0 && !lacks(history[0])
+	omitsServer := func(e configEntry) bool { return !m.Group.ConfigOf(e.config).IsVoter(s.id) }
+	removes := func(e configEntry) bool { return omitsServer(e) && m.mayHold(s, e.tip) != Holds }
+	isVoterByEntry := len(history) > 0 && history[0].tip.Index > 0 && !omitsServer(history[0])
 	return isVoterByEntry && !slices.ContainsFunc(m.changes, removes)
 }
 
@@ -140,7 +144,7 @@ func (m *Machine) isOnlyOfNewcomers(c ConfigID) bool {
 	hasNewcomer := m.trail(c).ofNewcomer
 	for _, s := range m.servers {
 		switch {
-		case s == nil:
+		case s == nil: // an unused id
 		case s.founding.config == c && m.isBeforeLeaders(s.founding.tip):
 			hasNewcomer = true
 		case s.config() == c: // it may have that from an entry which no line shows
@@ -150,7 +154,7 @@ func (m *Machine) isOnlyOfNewcomers(c ConfigID) bool {
 	return hasNewcomer
 }
 
-// forgetBaseConfig drops the base configuration of s, and keeps where it came from.
+// forgetBaseConfig drops the base configuration of s. If s was started with it, [Machine.isOnlyOfNewcomers] still needs to know that.
 func (m *Machine) forgetBaseConfig(s *server) {
 	if f := &s.founding; f.config != 0 && m.isBeforeLeaders(f.tip) {
 		m.trail(f.config).ofNewcomer = true

@@ -38,12 +38,13 @@ func (g *Group) Adopt(v conventions.Value) {
 			g.Implied |= row.implied
 		}
 	}
+	// A convention holds, is denied, or is still unknown. A whole run is taken to show what followers store until that is denied.
 	promisesCopies := g.WholeRun && !v.Denies(conventions.FollowerLogs)
 	if !promisesCopies && !v.Holds(conventions.FollowerLogs) {
 		g.Implied |= ImpliedCopies
 	}
 	g.Profile.AppliesCommandsOnly = v.Denies(conventions.AppliesEveryEntry)
-	if v.Holds(conventions.States) { // their header has the rest
+	if v.Holds(conventions.States) { // a recording of states declares the rest of its profile in its header
 		return
 	}
 	g.Profile.SelfVoteOnTimeout = !v.Denies(conventions.SelfVote)
@@ -61,6 +62,9 @@ func (m *Machine) learn(c conventions.Convention, holds bool) {
 
 // impliesMessages reports whether messages may arrive without a line, even if no line is missing.
 func (m *Machine) impliesMessages() bool { return m.Group.Implied != 0 }
+
+// implies reports whether one kind of message or write may lack its line.
+func (m *Machine) implies(kind Implied) bool { return m.Group.Implied&kind != 0 }
 
 // hidesAppends reports whether a leader has appended entries whose indexes no line shows.
 func (m *Machine) hidesAppends() bool { return m.Group.Conventions.Denies(conventions.LeaderIndexes) }

@@ -3,9 +3,9 @@ package spec
 // Only the leader of a term creates entries of that term. So the entry 5@3, on any line of any server, proves that the leader of
 // term 3 has won with fewer than five entries. This file tells Leader Completeness of such entries.
 
-// noteCreatedEntries takes each entry that a line of s names by index and term.
+// noteCreatedEntries records each entry that a line of s names by index and term.
 func (m *Machine) noteCreatedEntries(s *server, a *Action) {
-	if a.Flags&Tentative != 0 {
+	if a.Flags&Tentative != 0 { // the entries may never be created
 		return
 	}
 	for i := range a.Entries {
@@ -15,14 +15,14 @@ func (m *Machine) noteCreatedEntries(s *server, a *Action) {
 	m.noteCreated(s, a.After.LastIndex, a.After.lastTerm())
 }
 
-// noteCreated takes one entry. Most are later ones of the term of the last, and prove nothing new.
+// noteCreated records one entry. Most prove nothing new: after 5@3, the entry 6@3 is a weaker limit on the winner's log.
 func (m *Machine) noteCreated(s *server, index, term uint64) {
 	isImplied := term == m.created.Term && index >= m.created.Index
-	if index == 0 || isImplied || term <= m.Group.Profile.BootstrapTerm {
+	if index == 0 || isImplied || term <= m.Group.Profile.BootstrapTerm { // no leader creates bootstrapped entries
 		return
 	}
 	m.created = Entry{Index: index, Term: term}
-	if !m.quiet {
+	if !m.quiet { // a line that already has a finding proves nothing
 		m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: term, Index: index, Known: true})
 	}
 }

@@ -27,6 +27,7 @@ type proposals struct {
 
 // tracksProposals reports whether the implementation may leave a joint configuration by an entry without a line.
 func (m *Machine) tracksProposals() bool {
+	// Together, these two switches describe etcd's raft.
 	return m.Group.Profile.ConfigOnApply && m.Group.Profile.RolesAnnounced
 }
 
@@ -54,7 +55,7 @@ func (m *Machine) countProposal(s *server, a *Action) {
 func (m *Machine) compareGrowth(s *server, index uint64) {
 	p := &s.proposals
 	isChanging, proposedEnd := p.term != 0, p.logEnd+p.pending
-	if isChanging && index > proposedEnd {
+	if isChanging && index > proposedEnd { // the log has grown by more than was proposed
 		p.allowNextChange(m.by)
 		p.change = index
 		p.silent += index - proposedEnd

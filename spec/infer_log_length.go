@@ -16,7 +16,7 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 //   - shownCommit, the last commit that [Machine.noteCommitted] has recorded. This file does not record it again.
 //   - commitFromVotes, the highest commit index that came with a vote. Up to there, a commit may be from a later term than the server's.
 
-// recallCommit restores the commit index that a restart without a line may have reset, if no such restart explains the line.
+// recallCommit restores the lower bound of the commit index of s, if the line goes below it and no unseen restart can explain that.
 func (m *Machine) recallCommit(s *server, a *Action) {
 	if m.gaps > 0 || a.Flags&OwnLinesLost != 0 {
 		s.highestCommit, s.formerCommit = Bound{}, Bound{}
@@ -29,13 +29,13 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	highest := s.highestCommit
 	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
-	hasRunOn := m.reading == NothingMissing || m.hasConvention(conventions.Restarts)
+	crashesHaveLines := m.reading == NothingMissing || m.hasConvention(conventions.Restarts)
 	// A restart ends a leadership.
 	actsAsLeader := a.After.Role == Leader && m.inOwnTerm(s) || m.commitsAsLeader(s)
-	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref
+	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref // and it has shown that commit within its present term
 	commitFalls := a.After.Has&HasCommit != 0 && a.After.CommitIndex < highest.N
 	goesBack := losesEntries || commitFalls
-	losesWithoutCrash := hasRunOn && losesEntries
+	losesWithoutCrash := crashesHaveLines && losesEntries
 	leaderGoesBack := stillLeads && goesBack
 	if losesWithoutCrash || leaderGoesBack {
 		// With the lower bound back in place, the usual guards on the commit index and the log report this line.
@@ -49,13 +49,14 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 // leadership and changed its commit index, so restarts must have lines.
 func (m *Machine) commitsAsLeader(s *server) bool {
 	a := m.action
+	// a.Index would name just one of the committed entries, and not the commit index.
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.Index == 0 && a.After.Role == UnknownRole
 	restartsAreShown := m.reading == NothingMissing && m.hasConvention(conventions.Restarts)
 	return showsCommitIndex && restartsAreShown && m.inOwnTerm(s)
 }
 
-// checkKeepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
-// stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] knows the answer.
+// checkKeepsFormerCommit reports, as inconclusive, a log that lacks what s had committed before its last restart. That is legal only
+// if s had never stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] decides instead.
 func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 	former, end := s.formerCommit, a.After.LastIndex
 	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
@@ -69,7 +70,8 @@ func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d", m.Name(s.id), m.written(end), m.written(former.N))
+	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d",
+		m.Name(s.id), m.written(end), m.written(former.N))
 	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
 	m.Because(b, s.startedAt, s.id, "restarts")
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
@@ -81,7 +83,7 @@ func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 
 // noteLengths tells the invariants how much s has committed, and where it writes next if it leads.
 func (m *Machine) noteLengths(s *server, a *Action) {
-	if m.quiet {
+	if m.quiet { // a line that already has a finding proves nothing
 		return
 	}
 	termIsKnown := m.showsTermOfStep(s, a)
@@ -135,7 +137,7 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 	switch e := a.newEntry(); {
 	case a.After.Has&HasTerm != 0:
 		return s.term.exact()
-	case s.role != Leader || m.leaderOf(term) != s.id:
+	case s.role != Leader || m.leaderOf(term) != s.id: // without a term on the line, only a leader's steps reveal one
 		return false
 	case e != nil:
 		return e.Term == term
@@ -160,11 +162,11 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 	if a.After.Role == Leader && m.leaderOf(term) == s.id { // earlier lines of its term may have shown that entry
 		at.Run = m.leaderLog(term, at.Index).Run
 	}
-	isFact := s.shownCommit.index == at.Index && s.shownCommit.term == term
+	isRecorded := s.shownCommit.index == at.Index && s.shownCommit.term == term
 	mayBeOfLaterTerm := at.Index <= s.commitFromVotes
-	isNews := at.Run != 0 || at.Index >= m.MaxCommit
-	if isNews && !isFact && !mayBeOfLaterTerm {
-		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: term, Tip: at, Index: at.Index, Known: at.Run != 0})
+	isNews := at.hasKnownTerm() || at.Index >= m.MaxCommit // an index without its entry is recorded only if none is higher
+	if isNews && !isRecorded && !mayBeOfLaterTerm {
+		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: term, Tip: at, Index: at.Index, Known: at.hasKnownTerm()})
 	}
 }
 
@@ -173,7 +175,7 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 func (m *Machine) noteEarlierCommitTerm(s *server) {
 	if commit := s.highestCommit; s.commitLacksTerm && commit.N > s.commitFromVotes {
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.term.Lo.N, Tip: Tip{Index: commit.N}, Index: commit.N})
-		m.Facts[len(m.Facts)-1].Ref = commit.By.Ref
+		m.Facts[len(m.Facts)-1].Ref = commit.By.Ref // cite the line of the commit
 	}
 	s.commitLacksTerm = false
 }

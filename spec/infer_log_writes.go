@@ -2,8 +2,8 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
-// Many programs log each write to a log, and neither its request nor where the log ends. In a whole run, a log is then
-// what its server's lines have written, apart from the no-op of an election, and from what a restart has lost.
+// Many programs trace each write to the Raft log, but neither the request that caused it nor where the log ends. In a whole run, a
+// server's log is then what its lines have written, plus the no-ops of elections, minus what a restart has lost.
 //
 // This file rebuilds the logs from those writes. The hard part is the no-op, which a new leader may append without a line. The index
 // of its first logged entry reveals it: a leader that won with 4 entries and first logs entry 6 has appended one.
@@ -13,12 +13,13 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // showsEveryWrite reports whether the logs change only on lines that say so.
 func (m *Machine) showsEveryWrite() bool {
 	// Even if the writes of followers have no lines, none is missing before anything has been replicated.
-	nothingIsReplicated := !m.hasConvention(conventions.FollowerLogs) && m.MaxCommit == 0 && m.Group.Implied&ImpliedCopies == 0
+	nothingIsReplicated := !m.hasConvention(conventions.FollowerLogs) && m.MaxCommit == 0 && !m.implies(ImpliedCopies)
 	onlyLeadersWrote := nothingIsReplicated && m.knowsNoOps()
-	return (m.Group.Implied&ImpliedWrites == 0 || onlyLeadersWrote) && m.isOrderedRun()
+	return (!m.implies(ImpliedWrites) || onlyLeadersWrote) && m.isOrderedRun()
 }
 
-// isOrderedRun reports whether the trace is a whole run with implied messages, in one file, and no line of it is lost.
+// isOrderedRun reports whether the trace is a whole run with implied messages, in one file, and no line of it is lost. The cause of
+// every step is then on an earlier line, so a guard may conclude that what has no line has not happened.
 func (m *Machine) isOrderedRun() bool {
 	hasEveryLine := m.believes(ShowsReceives) && m.gaps == 0
 	return m.impliesMessages() && !m.Group.Apart && hasEveryLine
@@ -44,16 +45,16 @@ func (m *Machine) followWrites(s *server, a *Action) {
 	}
 }
 
-// inferFromFirstAppend takes the index of a leader's new entry. The first of a term shows how many entries the election has
-// appended. Once that is known, it shows with which log the leader has won.
+// inferFromFirstAppend learns from the index of the first entry that leader s shows in its term. If the log with which s won is known,
+// the index gives the number of no-ops. If that number is known, the index gives the log.
 func (m *Machine) inferFromFirstAppend(s *server, index uint64) {
 	term := s.term.Lo.N
-	if s.appendedTerm == term || index == 0 {
+	if s.appendedTerm == term || index == 0 { // not the first entry, or its index is not shown
 		return
 	}
 	s.appendedTerm = term
-	ofTerm := m.Lineage.Run(m.Lineage.Find(term))
-	followsKnownLog := ofTerm.Rooted && index >= ofTerm.Low
+	ofTerm := m.entriesOfTerm(term)
+	followsKnownLog := ofTerm.Rooted && index >= ofTerm.Low               // Rooted: the term is known to begin at Low
 	if index == 1 && !m.Group.Conventions.Knows(conventions.HiddenNoOp) { // there is no room for a no-op before entry 1
 		m.emptyFormerLeadersLogs()
 	}
@@ -75,8 +76,8 @@ func (m *Machine) inferFromFirstAppend(s *server, index uint64) {
 	s.allowAppendsIn(term)
 }
 
-// emptyFormerLeadersLogs empties the logs that are unknown only because their servers have led, and then restarted or
-// won again.
+// emptyFormerLeadersLogs is called once elections are known to append no no-op. It empties the logs that are unknown only because
+// their servers have led, and then restarted or won again.
 func (m *Machine) emptyFormerLeadersLogs() {
 	for _, s := range m.servers {
 		if s == nil || m.hasConvention(conventions.FollowerLogs) || m.hidesAppends() {
@@ -88,7 +89,7 @@ func (m *Machine) emptyFormerLeadersLogs() {
 	}
 }
 
-// learnNoOps takes the number of entries that an election has appended without a line.
+// learnNoOps records how many entries an election has appended without a line.
 func (m *Machine) learnNoOps(count uint64) {
 	v := m.Group.Conventions.Supposing(conventions.HiddenNoOp, count == 1)
 	m.Group.Adopt(v)
@@ -161,17 +162,17 @@ func (m *Machine) allowTruncation(s *server, term uint64) {
 // checkAppendsAfterPrev is the consistency check for a follower that logs each entry: it must have the one that its leader
 // has before e.
 func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
-	if m.Group.Implied&ImpliedBatches != 0 || e.Index == 0 {
+	if m.implies(ImpliedBatches) || e.Index == 0 { // the line may omit earlier entries of its write, or has no index
 		return
 	}
-	if e.Term != 0 {
+	if e.Term != 0 { // compare with the leader that created e
 		term = e.Term
 	}
 	prev, logs := m.leaderLog(term, e.Index-1), m.logsAfterPending(s)
 	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.holds(l, prev) })); b != nil {
 		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
 			m.Name(s.id), m.written(e.Index), m.TipText(prev), term, m.hasAt(s, prev.Index))
-		if ofTerm := m.Lineage.Run(m.Lineage.Find(term)); ofTerm.Rooted && ofTerm.Leader != Nil {
+		if ofTerm := m.entriesOfTerm(term); ofTerm.Rooted && ofTerm.Leader != Nil {
 			m.Because(b, ofTerm.Ref, ofTerm.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(ofTerm.Parent)))
 		}
 		// The line may stand for a batch that brings prev too. But a batch that replaced prev would have truncated the log before it.

@@ -33,7 +33,7 @@ const maxImpliedTerms = 16
 // implyRequests delivers to s the requests that its step may rest on.
 func (m *Machine) implyRequests(s *server, a *Action) {
 	term := max(s.term.Lo.N, a.After.CurrentTerm)
-	if term == s.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // no missing line lets it win that term again
+	if term == s.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
 		s.roles = only(Follower) | only(PreCandidate)
 	}
 	m.implyVoteRequest(s, a, term)
@@ -41,31 +41,38 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if !leads && a.showsCopy() {
 		m.learn(conventions.FollowerLogs, true)
 	}
-	if !m.believes(ShowsReceives) {
+	if !m.believes(ShowsReceives) { // then any message is possible anyway; see infer_unseen_requests.go
 		return
 	}
-	s.highestTermReceived.raise(m.begun, m.by)
-	if s.vote.may(s.id) || s.vote.may(Nil) {
+	s.highestTermReceived.raise(m.begun, m.by) // s may have heard of any term that a line has shown
+	if s.vote.may(s.id) || s.vote.may(Nil) {   // its own vote needs no message
 		s.granted.Add(s.id)
 	}
 	if a.Kind == Receive && a.Message.Type != RequestVoteResponse {
 		m.learn(conventions.Receipts, true)
 	}
 	if leads {
-		s.anyAnswer = m.gaps > 0 || m.Group.Implied&ImpliedCopies != 0 && !m.hasConvention(conventions.Receipts)
+		// A leader takes no requests. Its acknowledgements cannot be counted if lines are lost, if nothing shows the followers'
+		// copies, or if a commit needs another quorum than a majority.
+		s.anyAnswer = m.gaps > 0 || m.implies(ImpliedCopies) && !m.hasConvention(conventions.Receipts)
 		s.anyAnswer = s.anyAnswer || m.hasConvention(conventions.CommitQuorum)
 		return
 	}
-	if a.answersLeader() && s.owesAnswer || m.leader == Nil { // the request has a line, or nobody can have sent one
+	m.implyLeaderRequests(s, a, term)
+}
+
+// implyLeaderRequests gives follower s the commit index and the entries that a leader may have sent it by a term.
+func (m *Machine) implyLeaderRequests(s *server, a *Action, term uint64) {
+	if a.answersLeader() && s.owesAnswer || !m.hasSeenLeader() { // the request has a line, or nobody can have sent one
 		return
 	}
-	if m.Group.Implied&ImpliedCommits != 0 {
+	if m.implies(ImpliedCommits) {
 		if max(a.After.CommitIndex, a.Index) > s.commit.Hi.N { // the request had no line, so its answer has none either
 			m.learn(conventions.AckReceipts, false)
 		}
 		s.commit.upTo(m.MaxCommit, m.by)
 	}
-	if m.Group.Implied&ImpliedEntries != 0 {
+	if m.implies(ImpliedEntries) {
 		m.implyEntries(s, a, term)
 	}
 }
@@ -96,31 +103,32 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 		return
 	}
 	c := m.server(candidate)
-	asks := Message{Type: RequestVoteRequest, Has: MsgTerm, From: candidate, To: s.id, Term: term}
+	implied := Message{Type: RequestVoteRequest, Has: MsgTerm, From: candidate, To: s.id, Term: term}
+	// Add the log with which the candidate has campaigned, if a line has shown it.
 	if o := c.offeredIn(term); o != nil {
-		asks.Has |= logPlace
-		asks.LogIndex, asks.LogTerm = o.lastIndex, o.lastTerm
+		implied.Has |= logPlace
+		implied.LogIndex, implied.LogTerm = o.lastIndex, o.lastTerm
 	} else if c.candidacy.Term == term && term != 0 {
-		asks.Has |= logPlace
-		asks.LogIndex, asks.LogTerm = c.candidacy.LogIndex, c.candidacy.LogTerm
+		implied.Has |= logPlace
+		implied.LogIndex, implied.LogTerm = c.candidacy.LogIndex, c.candidacy.LogTerm
 	}
 	switch r := s.voteRequests.last(RequestVoteRequest, candidate, term); {
-	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil):
-		m.receiveElectionMessage(s, &asks)
-	case r != nil && r.Has&logPlace != logPlace:
-		r.Message = asks
+	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil): // no line has the request, but c has reached that term
+		m.receiveElectionMessage(s, &implied)
+	case r != nil && r.Has&logPlace != logPlace: // a line has the request, without the candidate's log
+		r.Message = implied
 	}
 }
 
 // implyEntries lets the log of s follow each leader since its last line, as far as this line needs it.
 func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
-	if a.After.Has&HasTerm == 0 {
+	if a.After.Has&HasTerm == 0 { // s may be in any term that a line has shown
 		term = max(term, m.begun)
 	}
 	needed := a.neededIndex()
-	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.Group.Implied&ImpliedCopies != 0)
-	from := s.term.Lo.N
-	if m.showsEveryWrite() {
+	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.implies(ImpliedCopies))
+	firstTerm := s.term.Lo.N
+	if m.showsEveryWrite() { // then only the line of a write or a truncation changes the log
 		switch {
 		case !a.mayTakeEntries():
 			return
@@ -129,30 +137,31 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			s.truncation = Bound{a.Entries[0].Index, m.by}
 			return
 		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
-			from = term
+			firstTerm = term
 			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
 		}
 	}
-	if omitsCopies || term-from > maxImpliedTerms {
+	if omitsCopies || term-firstTerm > maxImpliedTerms {
 		s.logs = anyLog(m.by)
 		return
 	}
 	if needed == 0 {
 		return
 	}
-	for k := range term - from + 1 {
-		t := from + k
-		run := m.Lineage.Run(m.Lineage.Find(t))
-		if run.Leader == Nil || run.Leader == s.id {
+	// The leader of each term may have sent its log from index 1 up to the needed entry.
+	for k := range term - firstTerm + 1 {
+		t := firstTerm + k
+		ofTerm := m.entriesOfTerm(t)
+		if ofTerm.Leader == Nil || ofTerm.Leader == s.id {
 			continue
 		}
-		if !run.Rooted {
+		if !ofTerm.Rooted { // the log of that leader is unknown
 			s.logs = anyLog(m.by)
 			return
 		}
 		r := request{Message: Message{Type: AppendEntriesRequest, Term: t, Entries: needed}}
 		if needed == Any {
-			r.Entries = max(run.End, run.Low)
+			r.Entries = max(ofTerm.End, ofTerm.Low) // all that lines have shown, or at least the term's first entry
 		}
 		r.log = m.leaderLog(t, r.Entries)
 		m.allowHandling(&s.logs, &r)
@@ -181,7 +190,34 @@ func (a *Action) neededIndex() uint64 {
 
 // implyAnswers delivers the answers that s may give after its step, and notes what later implied messages depend on.
 func (m *Machine) implyAnswers(s *server, a *Action) {
-	term, msg := s.term.Lo.N, &a.Message
+	m.noteRoleInTerm(s, a)
+	if !m.believes(ShowsReceives) { // then any answer is possible anyway
+		return
+	}
+	term := s.term.Lo.N
+	m.recountQuorums(s)
+	if a.After.VotedFor != Nil && !a.shows(HasTerm) {
+		m.server(a.After.VotedFor).termlessVotes.Add(s.id)
+	}
+	switch {
+	case a.Kind == Receive && a.Message.Type == AppendEntriesRequest:
+		s.owesAnswer = true
+	case a.Kind == Send:
+		s.owesAnswer = false
+	}
+	m.implyVote(s, term)
+	showsStoredLog := s.stored.Has&HasLastIndex != 0 // then only that counts; see [Machine.acknowledgeDisk]
+	if m.implies(ImpliedAcks) && !showsStoredLog {
+		if a.After.Has&HasTerm == 0 && a.Kind == Observe { // s may already follow the last known leader
+			m.implyAck(s, a, m.leaderTerm)
+		}
+		m.implyAck(s, a, term)
+	}
+}
+
+// noteRoleInTerm remembers that s has stepped down in its term, or that it campaigns, and with which log.
+func (m *Machine) noteRoleInTerm(s *server, a *Action) {
+	term := s.term.Lo.N
 	if a.After.Role == Follower && a.After.Has&HasTerm != 0 && m.leaderOf(term) == s.id {
 		s.resignedTerm = term
 	}
@@ -197,22 +233,13 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 			}
 		}
 	}
-	if !m.believes(ShowsReceives) {
-		return
-	}
-	m.recountQuorums(s)
-	if a.After.VotedFor != Nil && !a.shows(HasTerm) {
-		m.server(a.After.VotedFor).termlessVotes.Add(s.id)
-	}
-	switch {
-	case a.Kind == Receive && msg.Type == AppendEntriesRequest:
-		s.owesAnswer = true
-	case a.Kind == Send:
-		s.owesAnswer = false
-	}
+}
+
+// implyVote delivers the vote of s in a term to each candidate that may have got it.
+func (m *Machine) implyVote(s *server, term uint64) {
 	candidate, isKnown := s.vote.one()
 	hasVoted := isKnown && candidate != Nil && s.hasStoredVote(term, candidate)
-	if hasVoted && m.Group.Implied&ImpliedVotes != 0 {
+	if hasVoted && m.implies(ImpliedVotes) {
 		if votes := m.answersIn(m.server(candidate), term); votes != nil {
 			votes.granted.Add(s.id)
 		}
@@ -223,12 +250,6 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 				m.answersIn(c, term).granted.Add(s.id)
 			}
 		}
-	}
-	if m.Group.Implied&ImpliedAcks != 0 && s.stored.Has&HasLastIndex == 0 {
-		if a.After.Has&HasTerm == 0 && a.Kind == Observe {
-			m.implyAck(s, a, m.leaderTerm)
-		}
-		m.implyAck(s, a, term)
 	}
 }
 
@@ -244,7 +265,7 @@ func (m *Machine) checkFollowsLaterLeaders(s *server, n uint64, at Tip) {
 			m.reportUntoldCommit(s, at, term)
 			return
 		}
-		if !m.action.shows(HasTerm) || term <= s.term.Hi.N {
+		if !m.action.shows(HasTerm) || term <= s.term.Hi.N { // this leader may be the sender, and earlier ones may lack the entry
 			m.decide(FollowerCommitMatched, truth)
 			return
 		}
@@ -262,8 +283,8 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 	}
 }
 
-// keptUnlessSeen judges a restart that has kept all that it is proven to owe. If it has lost something else, it may have
-// acknowledged that in a message without a line.
+// keptUnlessSeen returns the outcome for a restart that has kept all that is proven to be on its disk. If the server has lost
+// something else, the outcome may be Unknown: it may have acknowledged that in a message without a line.
 func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
 	if hasLost && m.impliesMessages() && m.action.Stored == nil {
 		return Unknown
@@ -276,8 +297,8 @@ func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
 func (m *Machine) persistWonTerm(s *server) {
 	newest := s.term.Lo.N
 	for term := newest; term > s.disk.term.N && newest-term < maxImpliedTerms; term-- {
-		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Leader == s.id {
-			s.disk.term.raise(term, Mark{run.Ref, deedOf(&Action{Kind: BecomeLeader, Server: s.id})})
+		if ofTerm := m.entriesOfTerm(term); ofTerm.Leader == s.id {
+			s.disk.term.raise(term, Mark{ofTerm.Ref, deedOf(&Action{Kind: BecomeLeader, Server: s.id})})
 		}
 	}
 }
@@ -311,7 +332,7 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 		return
 	}
 	match := acks.matchOf(s.id)
-	if s.logs.any && (a.Kind == Receive || a.neededIndex() != 0) {
+	if s.logs.any && (a.Kind == Receive || a.neededIndex() != 0) { // its log is unknown, so go by the line alone
 		match.upTo(cmp.Or(a.neededIndex(), Any), m.by)
 	}
 	for i := range s.logs.all() {

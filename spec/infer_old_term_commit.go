@@ -10,33 +10,36 @@ package spec
 type leaderCommit struct {
 	Bound
 	term   uint64
-	isRise bool // it was lower before, and no request has been judged by it yet
+	isRise bool // the leader has raised it to N itself, and that has not been checked yet
 }
 
-// followLeaderCommits runs after the step of a line, and before [Machine.noteLengths] raises the highest commit index of s.
+// followLeaderCommits remembers a leader's commit, and checks it at the leader's next request from a client. It must run before
+// [Machine.noteLengths] raises the highest commit index of s.
 func (m *Machine) followLeaderCommits(s *server, a *Action) {
+	// a.Index would name just one of the committed entries, and not the commit index.
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.After.Has&HasCommit != 0 && a.Index == 0
 	switch {
-	case m.quiet:
+	case m.quiet: // the line already has a finding
 		s.leaderCommit.isRise = false
 	case showsCommitIndex && s.role != Leader:
 		m.followersShowCommits = true
 	case showsCommitIndex && m.inOwnTerm(s):
 		m.noteLeaderCommit(s, a.After.CommitIndex)
-	case a.Kind == AdvanceCommitIndex:
+	case a.Kind == AdvanceCommitIndex: // a further commit, which may include the leader's own entry
 		s.leaderCommit.isRise = false
 	case a.Kind == ClientRequest && m.inOwnTerm(s):
 		m.checkHasCommittedOwnEntry(s)
 	}
 }
 
-// noteLeaderCommit records a commit index. A new leader may only repeat one that it has learned as follower, without a line.
+// noteLeaderCommit records the commit index n of a leader. It counts as a rise only if the previous value would have had a line.
+// Otherwise a new leader may just be repeating what it has learned as follower.
 func (m *Machine) noteLeaderCommit(s *server, n uint64) {
 	term := s.term.Lo.N
-	knowsEarlier := m.followersShowCommits || s.leaderCommit.term == term
+	previousWasShown := m.followersShowCommits || s.leaderCommit.term == term
 	isHighest := n > max(s.highestCommit.N, s.formerCommit.N)
 	if isHighest {
-		s.leaderCommit = leaderCommit{Bound: Bound{n, m.by}, term: term, isRise: knowsEarlier}
+		s.leaderCommit = leaderCommit{Bound: Bound{n, m.by}, term: term, isRise: previousWasShown}
 	}
 }
 
@@ -47,6 +50,7 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	if !last.isRise || last.term != s.term.Lo.N {
 		return
 	}
+	// The entry is from an earlier term if an earlier leader has committed it, or if it precedes the first entry of this term.
 	earlier := m.earlierLeaderCommit(last)
 	if earlier.N == 0 && last.N >= m.firstOwn(s) {
 		return
@@ -55,10 +59,11 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("leader %s of term %d raised its commit index to %d and no further; that entry must be from an earlier term", m.Name(s.id), last.term, m.written(last.N))
+	b.Message = sprintf("leader %s of term %d raised its commit index to %d and no further; that entry must be from an earlier term",
+		m.Name(s.id), last.term, m.written(last.N))
 	m.Because(b, earlier.By.Ref, earlier.By.server(), sprintf("commits %d as leader of term %d", m.written(earlier.N), earlier.term))
 	if earlier.N == 0 {
-		m.Because(b, m.Lineage.Run(m.Lineage.Find(last.term)).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.written(m.firstOwn(s)-1)))
+		m.Because(b, m.entriesOfTerm(last.term).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.written(m.firstOwn(s)-1)))
 	}
 	m.Because(b, last.By.Ref, s.id, sprintf("commits %d", m.written(last.N)))
 	b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", m.written(last.N), last.term)

@@ -9,21 +9,21 @@ import "slices"
 // winner's own vote, and the answers that are only implied (see infer_messages.go). If a has won among {a b c} and c cannot have voted for
 // it, then the votes of a and b must both be on disk.
 
-// quorum is what a win or a commit may have counted. If it has more members than it needs, none of them has promised anything by
-// itself. But enough of them must outlive all restarts.
+// quorum is the servers that a win or a commit may have counted. If all of {a b c} have voted, no single vote was needed. But once c
+// has lost its vote in a restart, a and b must keep theirs.
 type quorum struct {
 	term    uint64
 	winner  ID          // Nil for a commit
 	entry   Tip         // of which a commit has counted the copies
-	members Set         // who may have had the vote or the copy on the disk, and has not lost it since
-	configs [2]ConfigID // either may have counted
+	members Set         // the entry whose copies a commit has counted
+	configs [2]ConfigID // before and after the line; a majority of either is enough
 	by      Mark
 }
 
 // maxQuorums is how many wins and commits are remembered. Of the commits of one term, only the last is.
 const maxQuorums = 8
 
-// needs reports whether the other members of q are too few without one.
+// needs reports whether q is no majority without the member id.
 func (m *Machine) needs(q *quorum, id ID) bool {
 	others := q.members
 	others.Remove(id)
@@ -40,23 +40,24 @@ func (m *Machine) promiseVotes(s *server) {
 	case Holds:
 		s.disk.wonAlone = Bound{s.term.Lo.N, m.by}
 		return
-	case Unknown:
+	case Unknown: // the voters are unknown
 		return
 	}
 	votes, _ := m.keptVotes(s)
 	q := quorum{term: s.term.Lo.N, winner: s.id, members: votes, configs: s.configs, by: m.by}
-	mayHaveOtherConfig := m.reading != NothingMissing && !m.showsOwnConfig() && len(m.configs) > 2 // the first id is no configuration
+	hasSeveralConfigs := len(m.configs) > 2 // the first id is no configuration
+	mayHaveOtherConfig := m.reading != NothingMissing && !m.showsOwnConfig() && hasSeveralConfigs
 	switch {
-	case m.isOrderedRun():
+	case m.isOrderedRun(): // the votes are implied, so no receipt proves any of them
 		m.rememberQuorum(q)
-	case s.granted.Has(s.id) && m.needs(&q, s.id) && !mayHaveOtherConfig:
+	case s.granted.Has(s.id) && m.needs(&q, s.id) && !mayHaveOtherConfig: // only its own vote has no receipt
 		m.promise(&q, s)
 	}
 }
 
 // rememberQuorum holds the members of q to their promises from now on. It is for answers that arrive without a line.
 func (m *Machine) rememberQuorum(q quorum) {
-	if q.configs[beforeLine] == 0 || q.configs[onLine] == 0 {
+	if q.configs[beforeLine] == 0 || q.configs[onLine] == 0 { // the voters are unknown
 		return
 	}
 	m.quorums = slices.DeleteFunc(m.quorums, func(old quorum) bool { return old.term == q.term && old.winner == q.winner })
@@ -64,7 +65,7 @@ func (m *Machine) rememberQuorum(q quorum) {
 	m.promiseNeeded(&q)
 }
 
-// promiseNeeded takes the promise of each member that q cannot do without.
+// promiseNeeded calls [Machine.promise] for each member without which q is no majority.
 func (m *Machine) promiseNeeded(q *quorum) {
 	for _, id := range q.members.Members() {
 		if m.needs(q, id) {
@@ -73,7 +74,7 @@ func (m *Machine) promiseNeeded(q *quorum) {
 	}
 }
 
-// promise puts what q has counted of s on the disk of s.
+// promise records that the vote or the copy which q has counted must be on the disk of s.
 func (m *Machine) promise(q *quorum, s *server) {
 	now := m.by
 	m.by = q.by // the line that a finding cites

@@ -15,14 +15,15 @@ func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
 		return
 	}
 	sender := m.server(msg.From)
-	if m.isOrderedRun() {
+	if m.isOrderedRun() { // only then do all its votes and copies stand on earlier lines
 		m.checkSenderHasWon(s, sender, msg)
 		m.checkSenderHasCounted(s, sender, msg)
 	}
 	m.checkSenderHasPrev(s, sender, msg)
-	if m.quiet {
+	if m.quiet { // a line that already has a finding proves nothing
 		return
 	}
+	// Tell Leader Completeness where the sender's own entries begin, and what it has committed.
 	mayBeBootstrapped := msg.Term <= m.Group.Profile.BootstrapTerm // the leader may have won with entries of its own term
 	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit && !mayBeBootstrapped {
 		m.AddFact(&Fact{Kind: Elected, Server: sender.id, Term: msg.Term, Index: index})
@@ -53,22 +54,22 @@ func (m *Machine) checkSenderHasPrev(s, sender *server, msg *Message) {
 	if msg.LogTerm == 0 || msg.Term < s.term.Lo.N {
 		return
 	}
-	own := m.leaderLog(msg.Term, msg.LogIndex)
-	if term, _ := m.Lineage.Term(own); term == 0 || term == msg.LogTerm {
+	sendersPrev := m.leaderLog(msg.Term, msg.LogIndex)
+	if term, _ := m.Lineage.Term(sendersPrev); term == 0 || term == msg.LogTerm {
 		return
 	}
 	if b := m.broken(SendsOwnLog, sender); b != nil {
 		b.Message = sprintf("leader %s of term %d sent %s entries that follow %s; its own log has %s there",
-			m.Name(sender.id), msg.Term, m.Name(s.id), m.position(msg.LogIndex, msg.LogTerm), m.TipText(own))
+			m.Name(sender.id), msg.Term, m.Name(s.id), m.position(msg.LogIndex, msg.LogTerm), m.TipText(sendersPrev))
 		m.BecauseLeader(b, msg.Term)
-		b.Allowed = "a request that follows " + m.TipText(own)
+		b.Allowed = "a request that follows " + m.TipText(sendersPrev)
 		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
 	}
 }
 
 // checkSenderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
 func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
-	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) {
+	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) { // the term has a known leader, or votes have no lines
 		return
 	}
 	var votes Set
@@ -89,7 +90,7 @@ func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
 		m.Name(sender.id), m.Name(msg.To), msg.Term, m.setText(votes), m.configText(m.Group.ConfigOf(s.config())))
 	b.Allowed = sprintf("no AppendEntries until a majority has voted for %s in term %d", m.Name(sender.id), msg.Term)
 	verb := "receives"
-	if s == sender {
+	if s == sender { // the line is a recorded RPC; see states_calls.go
 		verb = "sends"
 		m.BecauseOf(b, FieldRole)
 		b.Help = "it may send heartbeats before it has won, or read its term for a request after it has stepped down"
@@ -102,7 +103,7 @@ func (s *server) votedFor(candidate ID, term uint64) bool {
 	if v, isProven := s.disk.vote(term); isProven {
 		return v.candidate == candidate
 	}
-	return s.disk.votes[len(s.disk.votes)-1].term > term
+	return s.disk.votes[len(s.disk.votes)-1].term > term // even the oldest remembered vote is from a later term
 }
 
 // checkSenderHasCounted checks that a majority may have acknowledged a leaderCommit that no line has shown before. The receipt is not
@@ -117,24 +118,25 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 	if sender.hasLines && mayKnowMore {
 		return
 	}
-	run := m.Lineage.Run(m.Lineage.Find(msg.Term))
-	counted := n
-	if run.Rooted { // only an entry of its own term is counted
-		counted = max(n, run.Low)
+	ofTerm := m.entriesOfTerm(msg.Term)
+	countedIndex := n
+	if ofTerm.Rooted { // its term is known to begin at Low, and only entries of that term are counted (Raft §5.4.2)
+		countedIndex = max(n, ofTerm.Low)
 	}
-	held := heard.holders(counted)
-	held.Add(sender.id)
-	isOwnEntry := run.Rooted && n >= run.Low
-	if !isOwnEntry && m.Group.Implied&ImpliedCommits != 0 { // an earlier leader may have counted it, and told the sender without a line
-		counted = n
-		m.addLogsThatReach(&held, n)
+	holders := heard.holders(countedIndex)
+	holders.Add(sender.id)
+	isOwnEntry := ofTerm.Rooted && n >= ofTerm.Low
+	if !isOwnEntry && m.implies(ImpliedCommits) { // an earlier leader may have counted it, and told the sender without a line
+		countedIndex = n
+		m.addLogsThatReach(&holders, n)
 	}
-	b := m.breaks(CommitQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(held) }))
+	b := m.breaks(CommitQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(holders) }))
 	if b == nil {
 		return
 	}
 	b.Message = sprintf("leader %s of term %d told %s that %d is committed; of the voters %s, only %s had entry %d by then",
-		m.Name(sender.id), msg.Term, m.Name(s.id), m.written(n), m.configText(m.Group.ConfigOf(s.config())), m.setText(held), m.written(counted))
+		m.Name(sender.id), msg.Term, m.Name(s.id), m.written(n), m.configText(m.Group.ConfigOf(s.config())),
+		m.setText(holders), m.written(countedIndex))
 	m.BecauseLeader(b, msg.Term)
 	m.becauseAnswered(b, sender)
 	b.Allowed = sprintf("a leaderCommit of at most %d", m.written(m.MaxCommit))
@@ -144,7 +146,7 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 
 // showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
 func (m *Machine) showsCopies(request *Message) bool {
-	return m.Group.Implied&ImpliedCopies == 0 && (m.hasConvention(conventions.FollowerLogs) || request.Entries > 0)
+	return !m.implies(ImpliedCopies) && (m.hasConvention(conventions.FollowerLogs) || request.Entries > 0)
 }
 
 // addLogsThatReach adds the servers whose lines allow a log that reaches an index.
@@ -164,12 +166,12 @@ func (m *Machine) checkAcceptsAfterPrev(s *server, answer *Message) {
 	if !namesPrevious || r.LogIndex > answer.Match { // a lower answer belongs to an earlier request
 		return
 	}
-	logs, isShown := s.logs, s.logShownAt == m.ref
-	if !isShown {
+	logs, lineShowsLog := s.logs, s.logShownAt == m.ref
+	if !lineShowsLog {
 		logs = m.logsAfterPending(s)
 	}
 	hasPrev := logs.is(func(l *Log) Truth {
-		if isShown && l.End < r.LogIndex {
+		if lineShowsLog && l.End < r.LogIndex {
 			return Fails
 		}
 		return m.hasEntry(l, r.LogIndex, r.LogTerm)
@@ -178,7 +180,8 @@ func (m *Machine) checkAcceptsAfterPrev(s *server, answer *Message) {
 		return
 	}
 	if b := m.broken(PrevMatch, s); b != nil {
-		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s", m.Name(s.id), m.position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
+		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s",
+			m.Name(s.id), m.position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
 		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s reject", m.Name(s.id), m.Name(r.From))
 		m.finish(b, sprintf("acknowledges %d", m.written(answer.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldMessageResult)

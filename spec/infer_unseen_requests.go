@@ -1,7 +1,7 @@
 package spec
 
 // This file limits what messages without a line can explain. A server may have received them before the trace began, in a gap, or
-// at any time if the log leaves out receipts; s.anyRequest and s.anyAnswer say so. They explain almost any log and commit index,
+// at any time if the trace leaves out receipts; s.anyRequest and s.anyAnswer say so. They explain almost any log and commit index,
 // but not those of a leader in its own term, nor an entry that was created after them.
 
 // mayHaveUnseenRequest reports whether an unseen request may have changed the log or the commit index of s.
@@ -35,7 +35,8 @@ func (m *Machine) allowUnseenRequests(s *server) {
 	}
 }
 
-// noteNewerEntry notes that the log of a leader ends at an index now. So its next entry is newer than every message so far.
+// noteNewerEntry notes that the log of a leader ends at an index now. So its next entry is newer than every message so far. Each
+// server of its term with unseen messages remembers that entry for [Machine.noteCaughtUp].
 func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 	for _, s := range m.servers {
 		if s == nil || !s.anyRequest && !s.anyAnswer {
@@ -45,7 +46,7 @@ func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 		heardLeader := s == leader || s.commitLimitTerm == s.term.Lo.N
 		if s.newerEntryIndex == 0 && s.term.Lo.N == leader.knownTerm() && heardLeader {
 			s.newerEntryIndex = index + 1
-			s.matchOf(s.id).upTo(Any, m.by)
+			s.matchOf(s.id).upTo(Any, m.by) // its own copy counts without any message
 		}
 	}
 }
@@ -67,8 +68,9 @@ func (m *Machine) seesReceipts() bool { return m.believes(ShowsReceives) || m.de
 // electionsOnly reports whether the trace may leave out replication: it promises nothing about logs, and has shown no
 // AppendEntries so far. Its promise to show all messages then covers only the votes.
 func (m *Machine) electionsOnly() bool {
-	if m.sawFirstElection && m.leader == Nil { // there is nothing to leave out yet
+	if m.sawFirstElection && !m.hasSeenLeader() { // there is nothing to leave out yet
 		return false
 	}
-	return m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) == 0 && m.seen&(1<<AppendEntriesRequest) == 0
+	promisesLogs := m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) != 0
+	return !promisesLogs && m.seen&(1<<AppendEntriesRequest) == 0
 }

@@ -4,22 +4,32 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // A whole run begins in the initial state of Raft, and has a line for every step; see [Group.WholeRun]. The user declares
 // that with --whole-run. This file uses it to check more strictly: each server starts empty, and nothing happens between two lines.
-// [Machine.applyDeclarations] runs before the step of any trace, and applies whatever was declared for it.
+// [Machine.applyDeclarations] is the entry point. It also serves a trace that is only complete: no line is missing, but it may begin
+// at any time.
 
 // lastInitialTerm is the highest term in which a cluster may start. The paper starts in 0, and raft.tla in 1.
 const lastInitialTerm = 1
 
+// isOnFirstLine reports whether s has no line before the current one.
+func (s *server) isOnFirstLine() bool { return s.lastLine == 0 }
+
+// hasSeenLeader reports whether the lines so far have revealed a leader of any term.
+func (m *Machine) hasSeenLeader() bool { return m.leader != Nil }
+
 // applyDeclarations applies what the author of a trace has declared, before the step of s is replayed.
 func (m *Machine) applyDeclarations(s *server, a *Action) {
 	g := m.Group
+	// First, the state in which s starts.
 	mayLackLines := m.reading != NothingMissing || m.gaps > 0 || a.Flags&OwnLinesLost != 0
 	switch {
 	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
-	case g.WholeRun && s.lastLine == 0:
+	case g.WholeRun && s.isOnFirstLine():
 		m.startEmpty(s)
 	case g.Complete && m.believes(ShowsSends|ShowsReceives):
 		m.joinFirstElection(s, a)
 	}
+
+	// Then what may have reached s since its last line.
 	if m.ofState {
 		m.prepareState(s, a)
 	}
@@ -28,6 +38,8 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 		m.followWrites(s, a)
 		m.implyRequests(s, a)
 	}
+
+	// Last, rule out the steps that would have had a line.
 	m.recallCommit(s, a)
 	if g.WholeRun && m.reading == NothingMissing {
 		m.checkTakesOneStep(s, a)
@@ -51,26 +63,28 @@ func (m *Machine) startEmpty(s *server) {
 func (m *Machine) joinFirstElection(s *server, a *Action) {
 	msg := &a.Message
 	offersEmptyLog := a.sends(RequestVoteRequest) && msg.Has&MsgLogIndex != 0 && msg.LogIndex == 0
-	sawTimeout := s.timeoutTerm != 0 && s.timeoutTerm == msg.Term   // the trace has this candidacy from its start
-	isFirstTerm := m.leader == Nil && msg.Term <= lastInitialTerm+1 // nobody can have led before
+	sawTimeout := s.timeoutTerm != 0 && s.timeoutTerm == msg.Term      // the trace has this candidacy from its start
+	isFirstTerm := !m.hasSeenLeader() && msg.Term <= lastInitialTerm+1 // nobody can have led before
 	switch {
 	case offersEmptyLog && sawTimeout && isFirstTerm:
 		m.sawFirstElection = true
-		s.commit.Hi = s.commit.Lo
+		s.commit.Hi = s.commit.Lo // nothing was committed before the first election
 		s.anyRequest = false
-	case m.sawFirstElection && s.lastLine == 0 && a.Kind == Receive:
+	case m.sawFirstElection && s.isOnFirstLine() && a.Kind == Receive: // another server's first line; no leader can have sent it anything earlier
 		s.anyRequest = false
 		s.disk.logs = Logs{} // it has only those that later lines show
 	}
 }
 
-// checkTakesOneStep checks what holds only because no step lies between two lines.
+// checkTakesOneStep checks the changes of role and term that only a step between two lines could explain.
 func (m *Machine) checkTakesOneStep(s *server, a *Action) {
+	// A server that has entered its term by a message is a follower.
 	heardOfTerm := s.term.exact() && s.highestTermReceived.N >= s.term.Lo.N && s.highestTermReceived.N != Any
 	followedIntoTerm := heardOfTerm && s.role == UnknownRole && !s.vote.is(s.id)
 	if followedIntoTerm && s.roles.has(Follower) && !m.impliesMessages() { // an election of its own would have a line
 		s.become(Follower, s.term.Lo.By)
 	}
+	// Only a leader can resign.
 	resigns := a.Kind == BecomeFollower && a.Before.Role == Leader
 	hasOtherRole := s.role == Follower || s.role == Candidate
 	if resigns && hasOtherRole {
@@ -78,16 +92,19 @@ func (m *Machine) checkTakesOneStep(s *server, a *Action) {
 		m.requireRole(s, Leader, RoleGraph, "resigns")
 		a.Before.Role = s.role // the name of the step has only implied the other role
 	}
+	// A leader cannot campaign. With Leader as its only role, [Machine.replayCampaign] reports that.
 	if a.Kind == Timeout && m.leadsUntilTimeout(s, a) {
 		s.roles = only(Leader)
 	}
+	// An election raises the term by one.
 	if a.Kind != Timeout || a.After.CurrentTerm <= s.term.Lo.N+1 {
 		return
 	}
 	m.allowLaterTerms(s)
 	term, hi := a.After.CurrentTerm, s.term.Hi
 	if b := m.breaks(TermIncrements, s, s.term.reaches(term-1)); b != nil {
-		b.Message = sprintf("server %s became Candidate in term %d; its term was at most %d, and an election raises it by one", m.Name(s.id), term, hi.N)
+		b.Message = sprintf("server %s became Candidate in term %d; its term was at most %d, and an election raises it by one",
+			m.Name(s.id), term, hi.N)
 		m.because(b, hi.By, sprintf("term %d", hi.N))
 		b.Allowed = sprintf("becoming Candidate of term %d", hi.N+1)
 		m.finish(b, sprintf("becomes candidate of term %d", term), FieldAction, FieldTerm)
@@ -110,8 +127,9 @@ func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
 	return s.highestTermReceived.N <= term
 }
 
-// limitLeaderAppends keeps the log of a leader from growing on a step that appends nothing. Its first entry may belong to
-// its election, and a program may log an entry after it has sent it.
+// limitLeaderAppends keeps the log of a leader from growing on a step that only sends, commits or applies entries. It leaves the log
+// alone until that ends in the leader's term, since the election may append an entry without a line.
+// A program may also log an entry after it has sent it.
 func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 	if a.Kind == ClientRequest || a.Kind == ChangeConfiguration {
 		showsEnd := len(a.Entries) > 0 || a.After.Has&HasLastIndex != 0
@@ -120,13 +138,13 @@ func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 		}
 	}
 	l, one := s.logs.one()
-	if !one || !s.leads() || m.Group.Implied&ImpliedCommits != 0 {
+	if !one || !s.leads() || m.implies(ImpliedCommits) {
 		return
 	}
 	if endsInOwnTerm := l.whole() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {
 		return
 	}
-	l.Led = s.term.Lo.N
+	l.Led = s.term.Lo.N // undo the limit of an earlier line
 	actsOnCommit := a.Kind == AdvanceCommitIndex || a.Kind == Apply || a.Kind == Acknowledge
 	usesLog := a.Kind == Send || actsOnCommit
 	if usesLog && !m.hidesAppends() {

@@ -5,19 +5,22 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // This file infers the log of a new leader from the start of its election, since many traces show it only there or in the request
 // for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has
 // that log, whatever lines are missing.
+//
+// s.stood holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
 
 // noteCandidacy remembers the log with which a server campaigns, if the line shows it. s is the server that wrote the line.
 func (m *Machine) noteCandidacy(s *server, a *Action) {
 	msg := &a.Message
-	showsOffer := msg.Has&MsgTerm != 0 && msg.Has&MsgLogIndex != 0
+	messageShowsLog := msg.Has&MsgTerm != 0 && msg.Has&MsgLogIndex != 0
 	if a.Kind == Timeout { // it may have campaigned in this term before a crash, with another log
 		s.stood = offered{}
 	}
 	switch {
-	case m.quiet || m.Group.Profile.SignedCommits: // there, a candidate offers only a part of its log
+	case m.quiet: // a line that already has a finding proves nothing
+	case m.Group.Profile.SignedCommits: // a candidate offers its log only up to the last signature
 	case a.After.Has&HasLastIndex != 0 && s.role == Candidate && s.term.exact():
 		s.stood = offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by}
-	case !showsOffer:
+	case !messageShowsLog: // the remaining cases take the log from the message
 	case a.Kind == Send && msg.Type == RequestVoteRequest:
 		m.noteLogInRequest(s, msg)
 	case a.Kind == Receive && msg.Type == RequestVoteRequest && m.believesVoters():
@@ -27,8 +30,8 @@ func (m *Machine) noteCandidacy(s *server, a *Action) {
 	}
 }
 
-// believesVoters reports whether this reading takes a candidate's log from the line of a voter. Outside the native format,
-// the keys on such a line may be the voter's own, so they prove no violation.
+// believesVoters reports whether a candidate's log may be taken from the line of a voter. Outside the native format, the keys on such
+// a line may describe the voter's own log. They prove no violation, so a [Reading] that allows for missing lines ignores them.
 func (m *Machine) believesVoters() bool { return m.Group.Recorded || m.reading == NothingMissing }
 
 // noteLogInRequest takes the log of a candidate from a message of its election, unless that is known already.
@@ -54,15 +57,15 @@ func (m *Machine) candidateLog(s *server) *offered {
 
 // restoreCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.
 func (m *Machine) restoreCandidateLog(s *server) {
-	stood := m.candidateLog(s)
-	if stood == nil {
+	campaign := m.candidateLog(s)
+	if campaign == nil {
 		return
 	}
-	if s.logs.any && !m.action.shows(HasLastIndex) && m.tryLogEnd(s, stood.lastIndex, stood.lastTerm) {
+	if s.logs.any && !m.action.shows(HasLastIndex) && m.tryLogEnd(s, campaign.lastIndex, campaign.lastTerm) { // nothing else shows its log
 		s.stopAppending()
-		s.logs.by = stood.by
+		s.logs.by = campaign.by
 	}
-	fact := leaderWithLength(s.id, stood.term, stood.lastIndex)
-	fact.Earlier, fact.Peer = stood.by.Ref, stood.by.server()
+	fact := leaderWithLength(s.id, campaign.term, campaign.lastIndex)
+	fact.Earlier, fact.Peer = campaign.by.Ref, campaign.by.server()
 	m.AddFact(fact)
 }
