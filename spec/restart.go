@@ -4,33 +4,71 @@ import "slices"
 
 // This file replays a crash and a restart (raft.tla Restart, Raft Figure 2). A server loses its role and its commit index, and may
 // lose any write that nobody has seen. It must keep what restart_disk.go has proven to be on its disk.
+//
+// Two sets of logs take part. s.disk.logs has every log that the server may have written, and s.logs those that it may have in
+// memory. A restart adds s.logs to s.disk.logs, and then reads back a prefix of one of them. That prefix must include s.disk.proof,
+// the last entry that the server has acknowledged, unless a later leader has replaced it.
 
-// crash replays Restart: s keeps only what is on its disk. c is the state after the restart. sure is false if the
-// restart is only assumed; then messages to s may still be in flight.
-func (m *Machine) crash(s *server, c *State, sure bool) {
-	d := &s.disk
-	was := s.logs
-	configs := s.configs
-	configIndex := s.configIndex
-	if s.term.Lo.By.Ref != 0 {
+// crash replays Restart: s keeps only what is on its disk. c is the state after the restart. isCertain is false if the
+// restart is only assumed; then messages to s may still be in flight. Each stage overwrites what the earlier ones read.
+func (m *Machine) crash(s *server, c *State, isCertain bool) {
+	logsBefore, configs, configIndex := s.logs, s.configs, s.configIndex
+
+	// What s may have done and written before the crash.
+	if termWasShown := s.term.Lo.By.Ref != 0; termWasShown {
 		m.countAcknowledgements(s) // what it may have committed when it led
 	}
-	if m.impliesMessages() && m.action.Stored == nil {
+	if m.impliesMessages() && m.action.Stored == nil { // neither a receipt nor this line shows what is on its disk
 		m.persistWonTerm(s)
 	}
-	emptyLog := c.Has&HasLastIndex != 0 && c.LastIndex == 0
-	staysVoter := emptyLog && m.staysVoter(s)
+	staysVoter := c.showsEmptyLog() && m.staysVoter(s)
+	m.settleDiskAtCrash(s, c, isCertain)
+
+	// The new process, and its variables.
+	isNew := m.beginIncarnation(s, c, staysVoter)
+	m.allowStoredTermAndCommit(s, c)
+	m.resetVolatileState(s, isNew)
+	m.limitCommitAfterRestart(s, c, isNew)
+	if isCertain {
+		s.anyRequest = false
+		s.anyAnswer = false
+		s.listOffers()
+		if !m.deliversOnSend() { // otherwise its messages may still arrive
+			s.forgetMessages()
+		}
+	}
+
+	// The log that it reads back.
+	s.logs = m.logsOnDisk(s, c)
+	if m.mayBootstrap(s.term.Lo.N) {
+		s.allowAppendsIn(m.Group.Profile.BootstrapTerm)
+	}
+	m.readBack(s)
+	l, one := s.logs.one()
+	logIsKnown := one && l.whole()
+	logIsUnchanged := logIsKnown && logsBefore.hasOne() && logsBefore.lastShown().Base == l.Base
+	if logIsUnchanged && !m.Group.Profile.ConfigOnApply { // then so is its configuration
+		s.configs = configs
+		s.configIndex = configIndex
+	}
+}
+
+func (c *State) showsEmptyLog() bool { return c.Has&HasLastIndex != 0 && c.LastIndex == 0 }
+
+// settleDiskAtCrash brings s.disk up to the moment of the crash. c is the state after the restart.
+func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
+	d := &s.disk
 	s.logs = m.logsAfterPending(s) // every log it may have had, shown or not
 	m.ruleOutAppends(s, c)
-	s.forgetEndIfLed(0)
+	s.forgetEndIfLed(0) // in any term
 	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
-	open := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
+	unknownEnd := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
 	if s.logs.any || d.logs.any {
-		d.logs = open
+		d.logs = unknownEnd
 	}
 	m.allowLogsOnDisk(s)
 	if d.logs.any { // too many to track
-		d.logs = open
+		d.logs = unknownEnd
 	}
 	if m.by.kind() == Restart && m.action.Flags&Unplaced != 0 { // the receipts that prove its disk may belong after this line
 		d.term = Bound{}
@@ -38,12 +76,18 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		d.proof = Tip{}
 		d.asked = Bound{}
 	}
-	if sure {
+	if isCertain {
 		d.crashedIn = max(d.crashedIn, s.term.Lo.N)
 	}
-	first := s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
+}
+
+// beginIncarnation records the start of s, whose state is then c. It reports whether s is a new server: either nothing was known
+// about it, or it has been wiped and added again. staysVoter rules out the latter.
+func (m *Machine) beginIncarnation(s *server, c *State, staysVoter bool) (isNew bool) {
+	d, emptyLog := &s.disk, c.showsEmptyLog()
+	isNew = s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0
 	emptyDisk := emptyLog && c.Has&HasTerm != 0 && c.CurrentTerm == 0
-	s.snapshot.noneOfItsOwn = first && emptyDisk
+	s.snapshot.noneOfItsOwn = isNew && emptyDisk
 	s.unexplainedConfig = Mark{}
 	if emptyLog { // whoever starts it names its configuration
 		m.forgetBaseConfig(s)
@@ -57,14 +101,19 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		d.logs.add(Log{})
 		s.term = Range{}
 		s.commit = Range{}
-		first = true
+		isNew = true
 	}
 	s.startedAt = m.ref
 	s.stood = offered{}
-	if s.anyRequest {
+	if s.anyRequest { // its commit index may have come from any leader
 		s.commitTerm = 0
 	}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Early: m.action.Flags&Unplaced != 0})
+	return isNew
+}
+
+// allowStoredTermAndCommit raises the highest term and commit index that s may read back. c is the state after the restart.
+func (m *Machine) allowStoredTermAndCommit(s *server, c *State) {
 	// The crash may have come between writing a new term and the line for it.
 	if c.CurrentTerm > s.term.Hi.N && (c.VotedFor == s.id || c.Has&HasVote == 0) {
 		m.allowCampaign(s)
@@ -73,10 +122,13 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 	// What its state machine or its snapshot holds is committed, even if an earlier restart has shown less.
 	s.commit.upTo(max(s.applied.Lo.N, s.snapshot.covers.Lo.N), m.by)
-	if s.commitBeforeRestart != Any { // and a state machine that no line shows may hold all that it could then
+	if s.commitBeforeRestart != Any { // if no line shows its state machine, that may hold all that was committed before the last restart
 		s.commit.upTo(min(s.commitBeforeRestart, s.applied.Hi.N), m.by)
 	}
-	m.resetVolatileState(s, first)
+}
+
+// limitCommitAfterRestart records the most that s may have committed before its restart. c is the state after it.
+func (m *Machine) limitCommitAfterRestart(s *server, c *State, isNew bool) {
 	// It cannot have committed more than its log holds.
 	s.commitBeforeRestart = s.commit.Hi.N
 	if c.Has&HasLastIndex != 0 {
@@ -84,34 +136,14 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 	// That is the limit if no line shows the commit index that it reads back, and it does not write its first entries now.
 	profile := &m.Group.Profile
-	bootstraps := first && profile.BootstrapTerm != 0
+	bootstraps := isNew && profile.BootstrapTerm != 0
 	if c.Has&HasCommit == 0 && !profile.RolesAnnounced && !bootstraps {
 		s.commit.Hi.N = s.commitBeforeRestart
 	}
-	if sure {
-		s.anyRequest = false
-		s.anyAnswer = false
-		s.listOffers()
-		if !m.deliversOnSend() { // otherwise its messages may still arrive
-			s.forgetMessages()
-		}
-	}
-	s.logs = m.logsOnDisk(s, c)
-	if m.mayBootstrap(s.term.Lo.N) {
-		s.allowAppendsIn(m.Group.Profile.BootstrapTerm)
-	}
-	m.readBack(s)
-	l, one := s.logs.one()
-	known := one && l.whole()
-	unchanged := known && was.n == 1 && was.of[0].Base == l.Base
-	if unchanged && !profile.ConfigOnApply {
-		s.configs = configs // the log is unchanged, and so is its configuration
-		s.configIndex = configIndex
-	}
 }
 
-// readBack leaves on the disk of s the logs that it may have after a restart, and those that lines have shown before. A process
-// reads back writes that were never flushed, so a later loss of power may still undo a truncation.
+// readBack narrows s.disk.logs after a restart, to the logs that s may have now and the fully known ones that it had before. The
+// latter stay because a process reads back writes that were never flushed, so a later loss of power may still undo a truncation.
 func (m *Machine) readBack(s *server) {
 	d := &s.disk
 	kept := 0
@@ -129,7 +161,7 @@ func (m *Machine) readBack(s *server) {
 // another term. Such entries then explain no longer log. c is the state after the restart.
 func (m *Machine) ruleOutAppends(s *server, c *State) {
 	last := c.lastTerm()
-	if last == 0 || c.Has&HasLastIndex == 0 || last > c.CurrentTerm { // L10 reports the last case
+	if last == 0 || c.Has&HasLastIndex == 0 || last > c.CurrentTerm { // [EntryTermAtMostCurrent] reports the last case
 		return
 	}
 	for i := range s.logs.all() {
@@ -142,8 +174,8 @@ func (m *Machine) ruleOutAppends(s *server, c *State) {
 	}
 }
 
-// noteEntriesLostWithTerm names the assumption if s restarts in a term, and its log may still have entries of a later one. L10
-// decides that if the line shows the term of its last entry.
+// noteEntriesLostWithTerm records an assumption for the report, if s restarts in a term and its log may still have entries of a later
+// one. If the line shows the term of its last entry, [EntryTermAtMostCurrent] decides instead.
 func (m *Machine) noteEntriesLostWithTerm(s *server, term uint64) {
 	isLater := func(l Log) bool { return m.lastTerm(&l) > max(term, m.Group.Profile.BootstrapTerm) }
 	if !m.action.shows(HasLastTerm) && slices.ContainsFunc(s.logs.all(), isLater) {
@@ -159,28 +191,28 @@ func (m *Machine) startFresh(s *server) {
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
 }
 
-// resetVolatileState resets everything but the log after a restart. first means that nothing was known about s before.
-func (m *Machine) resetVolatileState(s *server, first bool) {
-	was := s.vote
-	inTerm := s.term
+// resetVolatileState resets everything but the log after a restart. isNew means that nothing was known about s before.
+func (m *Machine) resetVolatileState(s *server, isNew bool) {
+	voteBefore := s.vote
+	termBefore := s.term
 	// The term may fall back to the one proven to be on disk. commitIndex is volatile, so it may fall to 0.
-	s.term = Range{Lo: s.disk.term, Hi: inTerm.Hi}
+	s.term = Range{Lo: s.disk.term, Hi: termBefore.Hi}
 	s.term.upTo(s.disk.term.N, s.disk.term.By) // a faulty line may have shown less than is proven
 	s.commit.Lo = Bound{0, m.by}
 	s.applied = unbounded
-	if first {
+	if isNew {
 		s.term.Hi.N = Any
 		s.commit.Hi = Bound{Any, m.by}
 	}
 	s.become(Follower, m.by)
 	term := s.term.Lo.N
-	voteWasKnown := !first && s.term.exact() && !was.Any
+	voteWasKnown := !isNew && s.term.exact() && !voteBefore.Any
 	requestsKnown := !s.anyRequest && !s.voteRequests.incomplete(term)
 	if voteWasKnown && requestsKnown {
 		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
 		// If it had not voted, it may have granted a pending request just before the crash.
 		for i := range s.voteRequests.of {
-			if r := &s.voteRequests.of[i]; r.Type == RequestVoteRequest && r.Term == term && was.may(Nil) {
+			if r := &s.voteRequests.of[i]; r.Type == RequestVoteRequest && r.Term == term && voteBefore.may(Nil) {
 				s.vote.Of.Add(r.From)
 			}
 		}
@@ -209,21 +241,21 @@ func (s *server) forgetMessages() {
 }
 
 // logsOnDisk returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
-// log shares with the acknowledged one.
-func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
+// log shares with the acknowledged one. If none fits c, the state after the restart, it reports a breach.
+func (m *Machine) logsOnDisk(s *server, c *State) (possible Logs) {
 	d := &s.disk
-	shown := m.by.kind() == Restart && c.Has&HasLastIndex != 0
+	lineShowsEnd := m.by.kind() == Restart && c.Has&HasLastIndex != 0
 	// Only a later leader can replace what s has acknowledged, and s would be in that leader's term.
 	ofLeadersTerm := m.Lineage.Run(d.proof.Run).Term == d.proofTerm
-	leaderHasProof := ofLeadersTerm || d.proof.Run != 0 && m.leaderLog(d.proofTerm, d.proof.Index) == d.proof
-	settled := c.CurrentTerm == d.proofTerm && m.begun == d.proofTerm && leaderHasProof
+	leaderHasAcked := ofLeadersTerm || d.proof.hasKnownTerm() && m.leaderLog(d.proofTerm, d.proof.Index) == d.proof
+	cannotBeReplaced := c.CurrentTerm == d.proofTerm && m.begun == d.proofTerm && leaderHasAcked
 	for k := range d.logs.all() {
 		// least is the prefix of o that must survive. If s acknowledged 7@2 and a later leader replaced the entries from 6
 		// on, that is only 1 to 5.
 		o := &d.logs.of[k]
 		least := d.proof
-		mustHaveProof := settled && o.End == Any
-		if d.proof.Index > 0 && m.holds(o, d.proof) != Holds && !mustHaveProof {
+		mustHaveAcked := cannotBeReplaced && o.End == Any
+		if d.proof.Index > 0 && m.holds(o, d.proof) != Holds && !mustHaveAcked {
 			common, ok := m.Lineage.Common(o.Base, d.proof)
 			least = common
 			if !ok || o.End == Any && o.Base.Index < d.proof.Index {
@@ -231,41 +263,54 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 			}
 		}
 		switch {
-		case !shown && o.End == Any:
-			may.add(Log{Base: least, End: Any})
-		case !shown: // it may end anywhere from least to o.End
-			l := Log{Base: o.Base, End: o.End, Least: 1}
+		case !lineShowsEnd && o.End == Any:
+			possible.add(Log{Base: least, End: Any})
+		case !lineShowsEnd: // it may end anywhere from least to o.End
+			l := Log{Base: o.Base, End: o.End, Least: 1} // Least 1: it may even be empty
 			l.noteReaches(least.Index)
-			may.add(l)
+			possible.add(l)
 		case c.LastIndex < least.Index || c.LastIndex > o.End: // too short or too long to come from o
 		case c.LastIndex <= o.Base.Index:
 			if at, ok := m.Lineage.At(o.Base, c.LastIndex); ok {
-				may.add(wholeLog(at))
+				possible.add(wholeLog(at))
 				continue
 			}
 			fallthrough
 		default: // the length fits, but the last entry is unknown
-			may.add(Log{Base: least, End: c.LastIndex})
+			possible.add(Log{Base: least, End: c.LastIndex})
 		}
 	}
-	may.by = m.by
-	if may.n > 0 || may.any {
+	possible.by = m.by
+	if possible.n > 0 || possible.any {
 		had, one := s.logs.one()
 		isShorter := one && had.whole() && c.LastIndex < had.End
 		truth := m.keptUnlessSeen(isShorter)
 		mayOweEntries := d.proof.Index > 0 || truth == Unknown
-		if shown && mayOweEntries {
+		if lineShowsEnd && mayOweEntries {
 			m.decide(RestartKeepsLog, truth)
 		}
-		return may
+		return possible
 	}
+	m.reportLogAfterRestart(s, c)
+	// Continue from the log on this line, so that it is reported only once.
+	d.proof = Tip{}
+	possible.add(Log{End: c.LastIndex})
+	return possible
+}
+
+// reportLogAfterRestart reports that the log in c cannot have come from the disk of s.
+func (m *Machine) reportLogAfterRestart(s *server, c *State) {
+	d := &s.disk
 	if b := m.breaks(RestartKeepsLog, s, Fails); b != nil {
-		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
+		b.Message = sprintf("the log of server %s ends at %d after a restart; it had acknowledged %s",
+			m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 		m.because(b, d.proofBy, "log "+m.TipText(d.proof))
 		b.Allowed = sprintf("a log that ends at %d or later", m.written(d.proof.Index))
 		b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
+		// Without an acknowledgement, a commit has proved the entry: either one of s itself, or one of another leader.
 		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.Group.Shows&ShowsPersist == 0 {
-			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s", m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
+			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s",
+				m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 			b.Help = "a leader may count its own copy only when that is persisted (thesis §10.2.1)"
 		}
 		if counter := d.proofBy.server(); counter != s.id && d.proofBy.message() != AppendEntriesResponse {
@@ -273,19 +318,17 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 				m.Name(s.id), m.written(c.LastIndex), m.Name(counter), m.TipText(d.proof))
 		}
 		if c.LastIndex >= d.proof.Index { // it is too long, not too short
-			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries", m.Name(s.id), m.written(c.LastIndex))
+			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries",
+				m.Name(s.id), m.written(c.LastIndex))
 			b.Allowed = "a log that ends no later than " + m.logsText(&d.logs)
 			b.Help = ""
 		}
 		m.finish(b, sprintf("shows a log that ends at %d", m.written(c.LastIndex)), FieldLastIndex)
 	}
-	d.proof = Tip{}
-	may.add(Log{End: c.LastIndex})
-	return may
 }
 
-// mayBeRemoved reports whether s may have left the cluster: its own configuration lacks it, or one that another server
-// has shown after a line.
+// mayBeRemoved reports whether s may have left the cluster. It may if s is no voter in its own configuration, or in one that
+// any server has shown after the line since.
 func (m *Machine) mayBeRemoved(s *server, since Ref) bool {
 	for id := range m.configs {
 		c := m.Group.ConfigOf(ConfigID(id))

@@ -5,8 +5,8 @@ import "slices"
 // This file checks a candidate that crashes, and then wins the same term. That matters for libraries with [Profile.AsksBeforeVoting].
 //
 // A request for votes is a promise: the voter relies on the term and the log in it. A candidate that asks before it has
-// stored them may lose both in a crash, and stand in the same term again. Win in Core.tla has the two guards that make this safe:
-// the winner must still have the log that it offered, and it must not win one term twice.
+// stored them may lose both in a crash, and campaign in the same term again. Two guards make this safe, as in the action Win of
+// formal/Core.tla: the winner must still have the log that it offered, and it must not win one term twice.
 
 // maxWins is how many of its elections are remembered for a server whose disk may lack their terms.
 const maxWins = 8
@@ -26,7 +26,7 @@ func (o *offered) outranks(index, term uint64) bool {
 	return o.lastTerm > term || o.lastTerm == term && o.lastIndex > index
 }
 
-// noteOffer records the least that a candidate may have offered for the vote that s grants.
+// noteOffer records the log for which s grants a vote. If several requests may have led to the vote, it takes the least up to date.
 func (m *Machine) noteOffer(s *server, vote *Message) {
 	candidate := m.server(vote.To)
 	for int(s.id) >= len(candidate.offers) {
@@ -40,7 +40,7 @@ func (m *Machine) noteOffer(s *server, vote *Message) {
 			*o = offered{vote.Term, r.LogIndex, r.LogTerm, m.by}
 		}
 	}
-	if o.term != vote.Term || s.askedUnseen(vote.Term) {
+	if o.term != vote.Term || s.askedUnseen(vote.Term) { // the request is unknown
 		*o = offered{term: vote.Term}
 	}
 }
@@ -54,25 +54,25 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 	if !crashedInTerm || !logIsKnown || s.anyAnswer { // votes without a line may replace those that are void
 		return
 	}
-	own := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
-	votesUnseen := m.reading != NothingMissing || m.Group.Apart
-	valid := s.granted
-	var void *offered
+	withPresentLog := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
+	mayVoteAgainUnseen := m.reading != NothingMissing || m.Group.Apart
+	validVotes := s.granted
+	var voidVote *offered // one that was given for a log which s has lost
 	for id := range s.offers {
 		o := &s.offers[id]
-		isCounted := o.term == term && valid.Has(ID(id))
-		isLost := isCounted && o.lastIndex > 0 && o.outranks(own.LogIndex, own.LogTerm)
-		if isLost && !(votesUnseen && m.mayGrant(m.server(ID(id)), own)) {
-			valid.Remove(ID(id))
-			void = o
+		isCounted := o.term == term && validVotes.Has(ID(id))
+		isLost := isCounted && o.lastIndex > 0 && o.outranks(withPresentLog.LogIndex, withPresentLog.LogTerm)
+		if isLost && !(mayVoteAgainUnseen && m.mayGrant(m.server(ID(id)), withPresentLog)) {
+			validVotes.Remove(ID(id))
+			voidVote = o
 		}
 	}
-	truth := m.inForce(s, func(c *Config) bool { return void == nil || c.Quorum(valid) })
+	truth := m.inForce(s, func(c *Config) bool { return voidVote == nil || c.Quorum(validVotes) })
 	if b := m.breaks(winnerHasOfferedLog, s, truth); b != nil {
-		lost := m.position(void.lastIndex, void.lastTerm)
+		lost := m.position(voidVote.lastIndex, voidVote.lastTerm)
 		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
-			m.Name(s.id), term, m.logText(l), m.Name(void.by.server()), lost)
-		m.because(b, void.by, "votes for a log that ends at "+lost)
+			m.Name(s.id), term, m.logText(l), m.Name(voidVote.by.server()), lost)
+		m.because(b, voidVote.by, "votes for a log that ends at "+lost)
 		m.Because(b, s.startedAt, s.id, "restarts")
 		b.Allowed = sprintf("a new election in term %d", term+1)
 		b.Help = storeBeforeAsking
@@ -89,7 +89,7 @@ func (m *Machine) checkWinsOnce(s *server) {
 	}
 	d, term := &s.disk, s.term.Lo.N
 	i := slices.IndexFunc(d.wins, func(win Bound) bool { return win.N == term })
-	if i < 0 {
+	if i < 0 { // its first win of this term
 		d.wins = append(d.wins[max(0, len(d.wins)+1-maxWins):], Bound{term, m.by})
 	}
 	if d.crashedIn < term || m.Group.Servers() == 1 { // nobody has seen what a lone server has lost

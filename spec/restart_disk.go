@@ -4,14 +4,16 @@ package spec
 //
 // A crash may come before a write, so a server can lose any state that nobody has seen. But it must write before it answers, so an
 // answer that arrives proves the write.
+//
+// "Proven" always means that, or that a line shows the write as durable. restart.go checks each restart against it.
 
 // disk bounds what a server has on stable storage: at least what is proven, at most everything it ever had.
 type disk struct {
 	term  Bound     // the highest term that is proven to be there
 	votes [4]ballot // the proven votes of the highest terms; an unused slot has candidate Nil
 
-	// proof is the last log that was acknowledged, to the leader of proofTerm. A later
-	// leader may have made the server cut it since.
+	// proof is the last entry that is proven to be there, because the server has acknowledged it to the leader of proofTerm.
+	// A later leader may have made the server remove it since.
 	proof     Tip
 	proofTerm uint64
 	proofBy   Mark
@@ -19,10 +21,10 @@ type disk struct {
 	logs  Logs            // the disk holds a prefix of one of these
 	since [maxLogs]uint64 // the term in which the server had each of them
 
-	asked Bound   // the highest term in which its request for votes has arrived, and which may not be there
+	asked Bound   // the highest term in which its request for votes has arrived; the disk may lack that term
 	wins  []Bound // the last terms that it has won
 
-	wonAlone Bound // the last term that it has won as the only voter, which may not be there either
+	wonAlone Bound // the last term that it has won as the only voter; the disk may lack that too
 
 	crashedIn uint64 // the highest term in which it was before a restart; 0 if unknown
 
@@ -58,41 +60,41 @@ func (s *server) recallVote() {
 // proofs. So is a vote request, if candidates persist their own vote first.
 func (m *Machine) notePersisted(msg *Message) {
 	p := &m.Group.Profile
-	from := m.server(msg.From)
-	placed := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
-	yes := msg.Has&MsgSuccess != 0 && msg.Success
+	sender := m.server(msg.From)
+	isInOrder := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
+	agrees := msg.Has&MsgSuccess != 0 && msg.Success
 	switch {
-	case msg.Type == AppendEntriesResponse && yes:
-		if !placed || msg.Has&MsgMatch == 0 || msg.Match == 0 {
+	case msg.Type == AppendEntriesResponse && agrees:
+		if !isInOrder || msg.Has&MsgMatch == 0 || msg.Match == 0 {
 			return
 		}
-		m.noteDurableLog(from, m.leaderLog(msg.Term, msg.Match), msg.Term)
-	case msg.Type == RequestVoteResponse && yes:
-		m.noteDurableVote(from, msg.Term, msg.To)
+		m.noteDurableLog(sender, m.leaderLog(msg.Term, msg.Match), msg.Term)
+	case msg.Type == RequestVoteResponse && agrees:
+		m.noteDurableVote(sender, msg.Term, msg.To)
 	case msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting:
-		votedForItself := from.term.is(msg.Term) && from.vote.is(from.id)
-		if votedForItself || !m.mayBeOutsider(from) {
-			m.noteDurableVote(from, msg.Term, from.id)
+		votedForItself := sender.term.is(msg.Term) && sender.vote.is(sender.id)
+		if votedForItself || !m.mayBeOutsider(sender) { // a candidate that is no voter need not vote for itself
+			m.noteDurableVote(sender, msg.Term, sender.id)
 		}
-	case msg.Type == RequestVoteRequest && p.mayForgetTerm():
-		if placed && msg.From != msg.To {
-			m.noteEarlyRequest(from, msg.Term)
+	case msg.Type == RequestVoteRequest && p.mayForgetTerm(): // it proves nothing
+		if isInOrder && msg.From != msg.To {
+			m.noteEarlyRequest(sender, msg.Term)
 		}
 		return
 	case msg.Type == RequestVoteRequest && msg.From != msg.To: // it proves the term alone
 	default:
 		return
 	}
-	if placed {
-		from.disk.term.raise(msg.Term, m.by)
+	if isInOrder {
+		sender.disk.term.raise(msg.Term, m.by)
 	}
 }
 
 // noteDurableVote records the fact that s has voted for a candidate.
 func (m *Machine) noteDurableVote(s *server, term uint64, candidate ID) {
-	early := s.id != m.by.server() && m.action.Flags&Unplaced != 0
-	m.AddFact(&Fact{Kind: Voted, Server: s.id, Peer: candidate, Term: term, Early: early})
-	if _, ok := s.disk.vote(term); ok || early {
+	isAheadOfVoter := s.id != m.by.server() && m.action.Flags&Unplaced != 0
+	m.AddFact(&Fact{Kind: Voted, Server: s.id, Peer: candidate, Term: term, Early: isAheadOfVoter})
+	if _, ok := s.disk.vote(term); ok || isAheadOfVoter {
 		return // already known, or the next lines of s may be older than the vote
 	}
 	// The vote of the lowest term drops out. That may be this one, because messages can be very late.
@@ -109,7 +111,7 @@ func (m *Machine) noteDurableVote(s *server, term uint64, candidate ID) {
 func (m *Machine) noteDurableLog(s *server, t Tip, term uint64) {
 	d := &s.disk
 	switch {
-	case t.Run == 0 || term < d.proofTerm || t == d.proof: // unknown, outdated or repeated
+	case !t.hasKnownTerm() || term < d.proofTerm || t == d.proof: // unknown, outdated or repeated
 		return
 	case t.Index < d.proof.Index && m.Lineage.Same(d.proof, t, t.Index) == Holds:
 		return // it has more than that
@@ -117,7 +119,7 @@ func (m *Machine) noteDurableLog(s *server, t Tip, term uint64) {
 	d.proof = t
 	d.proofTerm = term
 	d.proofBy = m.by
-	if d.logs.n < 2 {
+	if d.logs.n < 2 { // there is no other log to rule out
 		return
 	}
 	// The acknowledgement rules out the older logs that lack t.
@@ -150,7 +152,7 @@ next:
 				continue next
 			}
 			// If l extends o, it replaces o: the prefixes of 9@2 include those of 7@2. This keeps the list short.
-			sameRun := o.Base.Run == l.Base.Run && o.Base.Run != 0
+			sameRun := o.Base.Run == l.Base.Run && o.Base.hasKnownTerm()
 			extends := o.End <= l.End && o.Base == l.Base
 			if !extends && o.End <= l.End && o.End == o.Base.Index {
 				extends = sameRun || m.holds(&l, o.Base) == Holds
@@ -172,10 +174,10 @@ next:
 func (m *Machine) noteStored(s *server, a *Action) {
 	c := &a.After
 	if a.Flags&HandsOut != 0 && s.commit.exact() {
-		m.noteCommitted(s, s.commit.Lo.N, Unknown, true)
+		m.noteCommitted(s, s.commit.Lo.N, Unknown, true) // final, since the application has it
 	}
-	candidate, voted := s.vote.one()
-	if a.Flags&Persisting != 0 && voted && s.term.exact() {
+	candidate, voteIsKnown := s.vote.one()
+	if a.Flags&Persisting != 0 && voteIsKnown && s.term.exact() {
 		m.AddFact(&Fact{Kind: Persisted, Server: s.id, Peer: candidate, Term: s.term.Lo.N})
 	}
 	if a.Flags&Durable == 0 {
@@ -184,7 +186,7 @@ func (m *Machine) noteStored(s *server, a *Action) {
 	d := &s.disk
 	if c.Has&HasTerm != 0 {
 		d.term.raise(c.CurrentTerm, m.by)
-		if !d.written {
+		if !d.written { // the first write in the trace: earlier votes are unknown
 			d.written = true
 			d.from = c.CurrentTerm
 			if c.Has&HasVote != 0 && c.CurrentTerm > 0 {
@@ -208,7 +210,7 @@ func (m *Machine) noteStored(s *server, a *Action) {
 }
 
 // checkWrittenFirst checks that the term and the vote are on stable storage before a message that depends on them is sent.
-// It needs a log that shows persistence.
+// It needs a trace that shows persistence.
 func (m *Machine) checkWrittenFirst(s *server, msg *Message) {
 	if m.action.Flags&Durable != 0 { // the line shows the write and the message
 		m.noteStored(s, m.action)
@@ -233,11 +235,12 @@ func (m *Machine) checkWrittenFirst(s *server, msg *Message) {
 		return
 	}
 	v, ok := d.vote(msg.Term)
-	// The vote may have been written before the trace began, or the log may not show votes.
+	// The vote may have been written before the trace began, or the trace may not show votes.
 	writtenUnseen := !d.written || d.from >= msg.Term || !m.believes(ShowsVote)
 	truth = Is(ok && v.candidate == candidate).unless(!ok && writtenUnseen)
 	if b := m.breaks(VotePersistedFirst, s, truth); b != nil {
-		b.Message = sprintf("server %s sent %s of term %d; its vote for %s is not on its stable storage", m.Name(s.id), msg.Type, msg.Term, m.Name(candidate))
+		b.Message = sprintf("server %s sent %s of term %d; its vote for %s is not on its stable storage",
+			m.Name(s.id), msg.Type, msg.Term, m.Name(candidate))
 		m.because(b, v.by, "votedFor "+m.Name(v.candidate))
 		m.because(b, d.term.By, sprintf("term %d is on disk", d.term.N))
 		b.Allowed = sprintf("persisting the vote of term %d first", msg.Term)

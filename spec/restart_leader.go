@@ -1,16 +1,16 @@
 package spec
 
 // This file lets a leader go on leading its term after a restart, as openraft's does. If it has kept every entry of that term, the
-// others cannot tell its crash from a pause. The proof in formal/Core.tla has no such step, so the report names it as an
-// assumption.
+// others cannot tell its crash from a pause. The safety proof of formal/Core.tla does not cover this step, so the report names it as
+// an assumption.
 
 // tryResuming reports whether s takes up its leadership in its first step after a restart, and replays that.
 func (m *Machine) tryResuming(s *server, c *State) bool {
 	term := c.CurrentTerm
-	run := m.Lineage.Run(m.Lineage.Find(term))
-	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(run.End, run.Low)
+	ofTerm := m.entriesOfTerm(term)
+	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(ofTerm.End, ofTerm.Low) // all that any line has shown
 	hasJustRestarted := s.lastLine == s.startedAt
-	isItsTerm := run.Leader == s.id && s.term.Lo.N <= term
+	isItsTerm := ofTerm.Leader == s.id && s.term.Lo.N <= term
 	if !hasJustRestarted || !isItsTerm || !hasKeptEntries {
 		return false
 	}
@@ -19,11 +19,11 @@ func (m *Machine) tryResuming(s *server, c *State) bool {
 	s.become(Leader, m.by)
 	s.allowAppendsIn(term)
 	s.useAnswersOf(term)
-	s.matchOf(s.id).upTo(Any, m.by)
+	s.matchOf(s.id).upTo(Any, m.by)      // it counts its own log without a message
 	for _, follower := range m.servers { // each acknowledges what it has again, without a new state
 		switch {
-		case follower == nil:
-		case follower.stored.Has&HasLastIndex != 0:
+		case follower == nil: // an unused id
+		case follower.stored.Has&HasLastIndex != 0: // its states show its disk, so only that counts
 			m.acknowledgeDisk(follower)
 		default:
 			m.implyAck(follower, m.action, term)

@@ -5,59 +5,64 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // This file checks that a win or a commit does not depend on a vote or an entry that a restart has lost. A server may answer,
 // crash, and come back without it while the answer is still under way. That harms nobody, unless the majority needs this answer.
 
-// mayHaveLost reports whether s has restarted in a term, and all that it has received since is known.
+// mayHaveLost reports whether a loss by s can be judged: s has restarted in a term or a later one, and all that it has received
+// since is known. Otherwise an unseen message may have given it the vote or the entry again.
 func (m *Machine) mayHaveLost(s *server, term uint64) bool {
-	// Each answer must stand behind the earlier lines of its server. The lines of the sends see to that, or a single file.
+	// Each answer must come after the earlier lines of its sender. That holds if sends have lines, or in a single file.
 	showsSends := m.Group.Shows&ShowsSends != 0 && m.action.Flags&Unplaced == 0
 	inOrder := showsSends || m.isOrderedRun()
-	isKnown := !s.anyRequest && !s.hasAnsweredAhead
-	receiptsAreKnown := inOrder && m.seesReceipts() && isKnown
+	stateIsCurrent := !s.anyRequest && !s.hasAnsweredAhead
+	receiptsAreKnown := inOrder && m.seesReceipts() && stateIsCurrent
 	return s.disk.crashedIn >= term && receiptsAreKnown
 }
 
 // checkCountedCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.
 func (m *Machine) checkCountedCopies(s *server, n uint64) {
-	term, index := s.term.Lo.N, max(n, m.firstOwn(s))
-	t := m.leaderLog(term, index)
-	if t.Run == 0 || !s.term.exact() {
+	term, index := s.term.Lo.N, max(n, m.firstOwn(s)) // only entries of its own term are counted (Raft §5.4.2)
+	entry := m.leaderLog(term, index)
+	if !entry.hasKnownTerm() || !s.term.exact() {
 		return
 	}
-	held := s.holders(index)
+
+	// The majority must stand without the copies that restarts have lost.
+	holders := s.holders(index)
 	var lost *server
 	for id := range s.match {
 		if m.Restarts == 0 { // only a restart can lose a copy
 			break
 		}
-		if o := ID(id); o != s.id && held.Has(o) && m.lostCopy(m.server(o), term, t) {
+		if o := ID(id); o != s.id && holders.Has(o) && m.lostCopy(m.server(o), term, entry) {
 			lost = m.server(o)
-			held.Remove(o)
+			holders.Remove(o)
 		}
 	}
-	if lost != nil && m.isQuorum(s, held, n) == Fails {
-		m.reportLostCopy(s, lost, n, t)
+	if lost != nil && m.isQuorum(s, holders, n) == Fails {
+		m.reportLostCopy(s, lost, n, entry)
 		return
 	}
+
+	// The copies that it needs must survive later restarts.
 	isNeeded := func(id ID) bool {
-		others := held
+		others := holders
 		others.Remove(id)
 		return m.isQuorum(s, others, n) == Fails
 	}
 	if isNeeded(s.id) {
-		m.noteDurableLog(s, t, term)
+		m.noteDurableLog(s, entry, term)
 	}
-	if m.isOrderedRun() {
-		m.rememberQuorum(quorum{term: term, entry: t, members: held, configs: s.configs, by: m.by})
+	if m.isOrderedRun() { // acknowledgements are implied, so no receipt proves them
+		m.rememberQuorum(quorum{term: term, entry: entry, members: holders, configs: s.configs, by: m.by})
 	}
 	// No line may have shown yet what a restart has left of a log. A copy that the commit needs must be in it.
 	for id := range s.match {
-		if m.Restarts == 0 || !held.Has(ID(id)) {
+		if m.Restarts == 0 || !holders.Has(ID(id)) {
 			continue
 		}
 		o := m.server(ID(id))
 		l, one := o.logs.one()
-		isUnshown := one && l.mayBeShorter() && len(o.leaderRequests.of) == 0
-		if isUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
-			l.noteReaches(t.Index)
+		endIsUnshown := one && l.mayBeShorter() && len(o.leaderRequests.of) == 0
+		if endIsUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
+			l.noteReaches(entry.Index)
 		}
 	}
 }
@@ -90,6 +95,7 @@ func (m *Machine) promiseOwnCopy(s *server, n uint64) {
 // checkEarlierCount is [Machine.checkCountedCopies] for a commit that s shows only after its leadership has ended. The answers that it
 // may have counted had no lines, so they were no promises until now.
 func (m *Machine) checkEarlierCount(s *server, n uint64) {
+	// Nobody can have told s of n, and yet s may know it: so it has counted for itself.
 	isOwnCount := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd) < n && n <= s.commit.Hi.N && !s.commit.open()
 	if !isOwnCount || !m.isOrderedRun() || !m.hasConvention(conventions.FollowerLogs) {
 		return
@@ -109,7 +115,8 @@ func (m *Machine) checkEarlierCount(s *server, n uint64) {
 		m.rememberQuorum(q)
 		return
 	}
-	b.Message = sprintf("server %s takes %s for committed; only %s may have that entry, which is no majority", m.Name(s.id), m.TipText(entry), m.setText(q.members))
+	b.Message = sprintf("server %s takes %s for committed; only %s may have that entry, which is no majority",
+		m.Name(s.id), m.TipText(entry), m.setText(q.members))
 	b.Allowed = sprintf("a commit index of at most %d", m.written(m.MaxCommit))
 	b.Help = "a server that it has counted as leader may have lost its copy in a restart"
 	m.finish(b, sprintf("shows commit index %d", m.written(n)), FieldCommit)
@@ -121,8 +128,8 @@ func (m *Machine) lostCopy(s *server, term uint64, t Tip) bool {
 	if !m.mayHaveLost(s, term) || s.logs.is(has) != Fails {
 		return false
 	}
-	late := m.logsAfterPending(s)
-	return late.is(has) == Fails
+	afterPending := m.logsAfterPending(s)
+	return afterPending.is(has) == Fails
 }
 
 func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
@@ -143,7 +150,7 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 
 // checkCountedVotes checks that the votes which s needs to win its term are still on the disks of their servers.
 func (m *Machine) checkCountedVotes(s *server) {
-	if m.Restarts == 0 || !s.term.exact() || s.anyAnswer {
+	if m.Restarts == 0 || !s.term.exact() || s.anyAnswer { // no vote can be lost, or the votes are unknown
 		return
 	}
 	term := s.term.Lo.N

@@ -2,19 +2,22 @@ package spec
 
 // This file checks taking and installing snapshots, and compacting the log (Raft §7, Figure 13). A snapshot holds only committed
 // entries, and installing one loses nothing that is committed or applied.
+//
+// A leader's snapshot goes through three steps. It is offered when its request arrives; see snapshot_received.go. It is installed on
+// the line that says so. And it is loaded some time later: until then, lines may still show the old log.
 
 // snapshot is what is known of the snapshots of one server.
 type snapshot struct {
 	covers  Range   // the last index that its snapshot covers
 	image   image   // its hash, if shown
 	offered request // the last one that a leader has sent it; kind NoMessage if none
-	offers  offers  // all of them
+	offers  offers  // all that leaders have sent it
 	waits   Bound   // the highest index of a snapshot that it has received, and may load at any time
 	tip     Tip     // the last entry of the one that it installed last
-	over    Tip     // the end of its log before that; Index 0 if it is not known
+	over    Tip     // the end of the log that it was installed over; Index 0 if that is not known
 	overBy  Mark    // the line that showed that log
 	by      Mark    // the line that installed the snapshot
-	judged  bool    // rule S09 has been checked for it
+	judged  bool    // [Machine.checkDiscardsOldLog] has run for it
 	loading bool    // no line has shown the log since, so the server may still have the one that ends with over
 
 	noneOfItsOwn bool // its only start was with an empty disk, and it has taken none since
@@ -41,7 +44,8 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 		m.checkRestsOnCommit(s, a.Index, SnapshotCommitted)
 		m.skipsCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
 	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
-		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), m.written(a.Index), m.written(s.applied.Hi.N))
+		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d",
+			m.Name(s.id), m.written(a.Index), m.written(s.applied.Hi.N))
 		b.Allowed = sprintf("a snapshot up to %d", m.written(s.applied.Hi.N))
 		m.finish(b, sprintf("takes a snapshot up to %d", m.written(a.Index)), FieldSnapshotIndex, FieldApplied)
 	}
@@ -49,12 +53,13 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	if l, one := s.logs.one(); namesEntry && (!one || a.Index <= l.End) {
 		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
 	}
-	if namesEntry && !m.quiet {
+	if namesEntry && !m.quiet { // State Machine Safety compares the entry, unless the line already has a finding
 		m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
 	}
 	if a.HasHash {
 		was := s.snapshot.image
-		s.snapshot.image = image{a.Index, a.Hash, m.by, was.index == a.Index && (was.vague || was.hash != a.Hash)}
+		isAmbiguous := was.index == a.Index && (was.vague || was.hash != a.Hash)
+		s.snapshot.image = image{index: a.Index, hash: a.Hash, by: m.by, vague: isAmbiguous}
 	}
 	s.snapshot.covers.set(max(a.Index, s.snapshot.covers.Lo.N), m.by)
 }
@@ -77,20 +82,22 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		index = r.end()
 		term = r.LogTerm
 	}
-	if index == 0 {
+	if index == 0 { // the offer does not show it either
 		s.logs = anyLog(m.by)
 		s.applied = unbounded
 		return
 	}
 	m.checkKeepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
-	if m.quiet {
-		s.applied = exactly(index, m.by) // report it only once
+	if m.quiet { // the line has a finding; go on from its index, so that later lines do not repeat it
+		s.applied = exactly(index, m.by)
 	}
 	m.checkInstallsFresh(s, r, index)
 	m.checkInstallsOffered(s, index, term)
 	m.checkInstallsWhole(s, r, a, index)
+
+	// The guards are done. Now the snapshot takes effect.
 	t := m.saw(index, term)
-	if t.Run == 0 && r.Type != NoMessage {
+	if !t.hasKnownTerm() && r.Type != NoMessage { // the sender's log may give the term
 		t = m.leaderLog(r.Term, index)
 	}
 	m.restore(s, t)
@@ -131,7 +138,7 @@ func (s *server) allowLoading(index uint64, by Mark) {
 	}
 }
 
-// restore sets the logs of s to those that it may have with a snapshot that ends with t.
+// restore sets the logs of s to those that it may have with a snapshot that ends with t, and checks that no committed entry is lost.
 func (m *Machine) restore(s *server, t Tip) {
 	sn := &s.snapshot
 	sn.tip = t
@@ -139,32 +146,33 @@ func (m *Machine) restore(s *server, t Tip) {
 	sn.overBy = s.logs.by
 	sn.by = m.by
 	sn.judged = false
-	kept := Logs{by: m.by, any: s.logs.any}
-	keeps := Unknown
-	if !kept.any {
-		keeps = Is(s.commit.Lo.N <= t.Index) // the snapshot covers all committed entries
+	after := Logs{by: m.by, any: s.logs.any}
+	keepsCommitted := Unknown
+	if !after.any {
+		keepsCommitted = Is(s.commit.Lo.N <= t.Index) // the snapshot covers all committed entries
 	}
 	// Figure 13: a log that has t is kept, and any other is discarded. If that is unknown, both are possible.
 	for _, l := range s.logs.all() {
-		truth := m.holds(&l, t)
+		hasLastEntry := m.holds(&l, t)
 		if l.End >= s.commit.Lo.N {
-			keeps = keeps.Or(truth)
+			keepsCommitted = keepsCommitted.Or(hasLastEntry)
 		}
-		if truth != Fails {
-			kept.add(l)
+		if hasLastEntry != Fails {
+			after.add(l)
 		}
-		if truth != Holds {
-			kept.add(wholeLog(t))
+		if hasLastEntry != Holds {
+			after.add(wholeLog(t))
 		}
 	}
-	if b := m.breaks(InstallKeepsCommitted, s, keeps); b != nil {
+	if b := m.breaks(InstallKeepsCommitted, s, keepsCommitted); b != nil {
 		b.Message = sprintf("server %s replaced its log, which ended at %s, by a snapshot up to %d; everything up to %d was committed",
 			m.Name(s.id), m.logsText(&s.logs), m.written(t.Index), m.written(s.commit.Lo.N))
 		b.Allowed = "keeping the entries that follow the snapshot's last entry"
 		m.finish(b, sprintf("installs a snapshot up to %d", m.written(t.Index)), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
 	}
+	// The old log may show again, unless this line shows the new one or its write, or has a finding.
 	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.quiet
-	s.logs = kept
+	s.logs = after
 	m.allowLogsOnDisk(s)
 }
 
@@ -172,10 +180,10 @@ func (m *Machine) restore(s *server, t Tip) {
 // may show that log until it has loaded the snapshot. Term 0 is unknown.
 func (m *Machine) updateLoading(s *server, index, term uint64) {
 	sn := &s.snapshot
-	had, _ := m.Lineage.Term(sn.over)
-	oldLog := index == sn.over.Index && (term == 0 || term == had)
+	oldTerm, _ := m.Lineage.Term(sn.over)
+	showsOldLog := index == sn.over.Index && (term == 0 || term == oldTerm)
 	loaded := s.commit.Lo.N >= sn.tip.Index || s.startedAt >= sn.by.Ref
-	sn.loading = sn.loading && oldLog && !loaded
+	sn.loading = sn.loading && showsOldLog && !loaded
 }
 
 // replaced returns the end of the log that the snapshot at t replaces, or the zero Tip if that is not certain.
@@ -183,7 +191,7 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	for i := range ls.all() {
 		switch l := &ls.of[i]; {
 		case l.Base == t: // this is the snapshot itself, added when its request arrived
-		case !l.whole() || over.Index != 0 && over != l.Base:
+		case !l.whole() || over.Index != 0 && over != l.Base: // the old log is not fully known, or there are two
 			return Tip{}
 		default:
 			over = l.Base
@@ -219,7 +227,8 @@ func (m *Machine) checkInstallsWhole(s *server, r *request, a *Action, index uin
 		truth = Is(sent.hash == a.Hash)
 	}
 	if b := m.breaks(SnapshotWhole, s, truth); b != nil {
-		b.Message = sprintf("server %s installed a snapshot up to %d that differs from the one that %s took", m.Name(s.id), m.written(index), m.Name(r.From))
+		b.Message = sprintf("server %s installed a snapshot up to %d that differs from the one that %s took",
+			m.Name(s.id), m.written(index), m.Name(r.From))
 		m.because(b, sent.by, sprintf("takes a snapshot up to %d", m.written(index)))
 		m.becauseSent(b, r)
 		m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldSnapshotIndex, FieldEntryHash)
@@ -230,17 +239,18 @@ func (m *Machine) checkInstallsWhole(s *server, r *request, a *Action, index uin
 // becauseInstalled improves the message for a leader that sends an entry which contradicts a snapshot it has
 // installed.
 func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
-	in := &s.snapshot
-	if in.by.Ref == 0 || in.by.Ref == m.ref || index > in.tip.Index {
+	sn := &s.snapshot
+	if sn.by.Ref == 0 || sn.by.Ref == m.ref || index > sn.tip.Index { // no earlier line has installed a snapshot that covers index
 		return
 	}
-	at, _ := m.Lineage.At(in.tip, index)
+	at, _ := m.Lineage.At(sn.tip, index)
 	b.Message = sprintf("leader %s sent %s entry %d@%d; the snapshot up to %s that it has installed has %s there",
-		m.Name(s.id), m.Name(m.action.Message.To), m.written(index), term, m.TipText(in.tip), m.TipText(at))
-	m.because(b, in.overBy, "log "+m.TipText(in.over))
-	m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
-	if m.Lineage.HasTerm(in.over, index, term) == Holds {
-		b.Help = sprintf("it may have kept its old log, which ended at %s, when it installed the snapshot (Raft Figure 13, rule 7)", m.TipText(in.over))
+		m.Name(s.id), m.Name(m.action.Message.To), m.written(index), term, m.TipText(sn.tip), m.TipText(at))
+	m.because(b, sn.overBy, "log "+m.TipText(sn.over))
+	m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.over), m.TipText(sn.tip)))
+	if m.Lineage.HasTerm(sn.over, index, term) == Holds {
+		b.Help = sprintf("it may have kept its old log, which ended at %s, when it installed the snapshot (Raft Figure 13, rule 7)",
+			m.TipText(sn.over))
 	}
 }
 
@@ -252,7 +262,8 @@ func (m *Machine) checkBeginsAt(s *server, first uint64, rule *Rule) {
 	}
 	if b := m.breaks(rule, s, covers.reaches(max(first, 1)-1)); b != nil {
 		taken := covers.Hi.N
-		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap", m.Name(s.id), m.written(first), m.written(taken))
+		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap",
+			m.Name(s.id), m.written(first), m.written(taken))
 		b.Allowed = sprintf("a log that begins at %d or earlier", m.written(taken+1))
 		m.finish(b, sprintf("has a log that begins at %d", m.written(first)), FieldEntryIndex, FieldSnapshotIndex)
 	}
@@ -272,24 +283,24 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 // checkDiscardsOldLog checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
 // first index.
 func (m *Machine) checkDiscardsOldLog(s *server, first uint64) {
-	in := &s.snapshot
-	if in.over.Index == 0 || in.judged || first == 0 {
+	sn := &s.snapshot
+	if sn.over.Index == 0 || sn.judged || first == 0 { // the old log is unknown, it has been checked, or first is not shown
 		return
 	}
-	left := min(in.over.Index, in.tip.Index) // the last old entry that the snapshot covers
-	truth := m.Lineage.Same(in.over, in.tip, left)
-	if first > left { // the old entries are gone
+	lastCovered := min(sn.over.Index, sn.tip.Index) // the last old entry that the snapshot covers
+	truth := m.Lineage.Same(sn.over, sn.tip, lastCovered)
+	if first > lastCovered { // the old entries are gone
 		truth = Holds
 	}
 	if b := m.breaks(SnapshotReplacesLog, s, truth); b != nil {
 		b.Message = sprintf("server %s keeps entries %d to %d of its old log, which ended at %s, under the snapshot up to %s that it has installed; the two contradict each other",
-			m.Name(s.id), m.written(first), m.written(left), m.TipText(in.over), m.TipText(in.tip))
-		m.because(b, in.overBy, "log "+m.TipText(in.over))
-		m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
-		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(in.over))
+			m.Name(s.id), m.written(first), m.written(lastCovered), m.TipText(sn.over), m.TipText(sn.tip))
+		m.because(b, sn.overBy, "log "+m.TipText(sn.over))
+		m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.over), m.TipText(sn.tip)))
+		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(sn.over))
 		b.Help = "if it becomes leader, it may send these entries as if they were committed"
 		b.Fields = []Field{FieldEntryIndex, FieldSnapshotIndex}
 		m.finish(b, sprintf("keeps its log from %d on", m.written(first)))
 	}
-	in.judged = true
+	sn.judged = true
 }

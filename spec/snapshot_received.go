@@ -23,7 +23,7 @@ func (o *offers) add(msg *Message) {
 	switch {
 	case msg.LogIndex == 0: // not shown
 		o.unlisted = Any
-	case slices.Contains(o.of, next):
+	case slices.Contains(o.of, next): // a repeated request
 	case len(o.of) == maxOffers:
 		o.unlisted = max(o.unlisted, o.of[0].index)
 		o.of = append(slices.Delete(o.of, 0, 1), next)
@@ -32,7 +32,7 @@ func (o *offers) add(msg *Message) {
 	}
 }
 
-// listOffers notes that every snapshot that s may still install is known from here on.
+// listOffers notes that the list is complete from here on: s has no unseen request left that could bring a snapshot.
 func (s *server) listOffers() {
 	if o := &s.snapshot.offers; !o.complete {
 		o.complete = true
