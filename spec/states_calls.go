@@ -1,8 +1,12 @@
 package spec
 
-// This file takes what the calls beside a recording of states say about its servers. A call is no step of the machine.
+// A recording of states may also have calls: lines that show an RPC between two servers; see [Call]. A call changes no variable of
+// Raft. This file uses calls for two things that states cannot show:
+//
+//   - A request reveals a usurper, which is a server that sends AppendEntries in a term that it has not won.
+//   - A reply reveals a vote or a copy before the next state of its sender does.
 
-// takeCall takes a leader's request, or a reply that agrees.
+// takeCall handles one message of a call. Package replay passes only a leader's request, a granted vote or an acknowledgement.
 func (m *Machine) takeCall(msg *Message) {
 	if msg.Type == AppendEntriesRequest {
 		m.checkClaimToLead(m.server(msg.From), msg)
@@ -14,7 +18,7 @@ func (m *Machine) takeCall(msg *Message) {
 // checkClaimToLead checks that the sender of a leader's request can have won its term by now.
 func (m *Machine) checkClaimToLead(s *server, request *Message) {
 	leader := m.leaderOf(request.Term)
-	if leader == s.id || !m.isOrderedRun() {
+	if leader == s.id || !m.isOrderedRun() { // s has won, or its votes need not be on earlier lines
 		return
 	}
 	m.was = m.State(s.id) // a finding prints this state, and no step has set it for a call
@@ -28,8 +32,8 @@ func (m *Machine) checkClaimToLead(s *server, request *Message) {
 	}
 }
 
-// allowFollowingUsurper lets s have any log and commit index, if a server that does not lead has sent requests in its term. A
-// follower cannot tell those from its leader's, so only their sender is at fault.
+// allowFollowingUsurper lets s have any log, and the commit index of its state c, if a usurper has sent requests in its term. A
+// follower cannot tell a usurper from its leader, so only the usurper is at fault.
 func (m *Machine) allowFollowingUsurper(s *server, c *State) {
 	if c.CurrentTerm == m.usurpedTerm && m.usurpedTerm != 0 && c.Role == Follower {
 		s.logs = anyLog(m.by)
@@ -39,26 +43,26 @@ func (m *Machine) allowFollowingUsurper(s *server, c *State) {
 }
 
 // countReply lets a vote or an acknowledgement that a call shows count towards a majority, since the state of its sender may be
-// written just after it. If that server shows its disk, only that counts.
+// written just after it. If the answer is news, hasAnsweredAhead keeps [Machine.mayHaveLost] from trusting the sender's last state.
 func (m *Machine) countReply(reply *Message) {
-	from := m.server(reply.From)
-	if from.stored.Has != 0 {
+	sender := m.server(reply.From)
+	if showsDisk := sender.stored.Has != 0; showsDisk { // then only the disk counts; see states_disk.go
 		return
 	}
-	got := m.answersIn(m.server(reply.To), reply.Term)
-	if got == nil {
+	received := m.answersIn(m.server(reply.To), reply.Term)
+	if received == nil { // the receiver has left that term
 		return
 	}
 	if reply.Type == RequestVoteResponse {
-		if !got.granted.Has(from.id) {
-			from.hasAnsweredAhead = true
+		if !received.granted.Has(sender.id) {
+			sender.hasAnsweredAhead = true
 		}
-		got.granted.Add(from.id)
+		received.granted.Add(sender.id)
 		return
 	}
-	match := got.matchOf(from.id)
-	if reply.Match > from.logs.lastShown().End || reply.Match > match.Hi.N {
-		from.hasAnsweredAhead = true
+	match := received.matchOf(sender.id)
+	if reply.Match > sender.logs.lastShown().End || reply.Match > match.Hi.N {
+		sender.hasAnsweredAhead = true
 	}
 	match.upTo(reply.Match, m.by)
 }

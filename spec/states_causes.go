@@ -3,7 +3,8 @@ package spec
 import "slices"
 
 // This file checks that a state has its cause in the earlier states of other servers. If every step is recorded, a candidate shows
-// its candidacy before anybody votes for it, and a leader shows an entry before a follower has it.
+// its candidacy before anybody votes for it, and a leader shows an entry before a follower has it. The file also notes a follower
+// that knows of a commit from a term which it has not entered.
 
 // maxShownTerms is for how many terms the campaigns of a server, and the commits of a group, are remembered.
 const maxShownTerms = 32
@@ -11,8 +12,8 @@ const maxShownTerms = 32
 // campaignTerms are the terms in which a server has been a candidate or has voted for itself.
 type campaignTerms struct {
 	terms   []uint64
-	since   uint64 // the list has all from this term on
-	isKnown bool   // its first line was a state
+	since   uint64 // earlier terms may have been dropped from the list
+	isKnown bool   // the list goes back to the server's first line, because that was a state
 }
 
 func (c *campaignTerms) add(term uint64) {
@@ -37,46 +38,53 @@ func (m *Machine) hasNotCampaigned(s *server, term uint64) bool {
 	return wouldBeListed && !slices.Contains(c.terms, term)
 }
 
-// checkVotesByShownLog checks a new vote against the log that s had before its step, unless the step has left it a worse one. A vote
-// for the leader decides nothing, and some programs note their leader in that way.
+// checkVotesByShownLog checks that a new vote in the state c is for a candidate whose log is up to date (Raft §5.4.1). The step may
+// also have changed the log of s, before or after the vote. So the vote is wrong only if both logs are ahead of the candidate's.
 func (m *Machine) checkVotesByShownLog(s *server, c *State) {
-	isNew := c.CurrentTerm > s.term.Lo.N || s.vote.is(Nil)
-	if !isNew || m.by.kind() == Restart || slices.Contains([]ID{Nil, s.id, m.leaderOf(c.CurrentTerm)}, c.VotedFor) {
+	isNewVote := c.CurrentTerm > s.term.Lo.N || s.vote.is(Nil)
+	isReadFromDisk := m.by.kind() == Restart
+	// A vote for the term's leader decides nothing, and some programs note their leader in that way.
+	if !isNewVote || isReadFromDisk || slices.Contains([]ID{Nil, s.id, m.leaderOf(c.CurrentTerm)}, c.VotedFor) {
 		return
 	}
-	own := offered{lastIndex: c.LastIndex, lastTerm: c.lastTerm()}
-	if o := m.server(c.VotedFor).offeredIn(c.CurrentTerm); o != nil && own.outranks(o.lastIndex, o.lastTerm) {
-		asks := Message{Type: RequestVoteRequest, Has: logPlace, From: c.VotedFor, To: s.id, Term: o.term, LogIndex: o.lastIndex, LogTerm: o.lastTerm}
-		m.checkVotesUpToDate(s, &request{Message: asks, by: o.by}, UpToDate, "its vote")
+	logAfter := offered{lastIndex: c.LastIndex, lastTerm: c.lastTerm()}
+	if offer := m.server(c.VotedFor).offeredIn(c.CurrentTerm); offer != nil && logAfter.outranks(offer.lastIndex, offer.lastTerm) {
+		implied := Message{
+			Type: RequestVoteRequest, Has: logPlace, From: c.VotedFor, To: s.id,
+			Term: offer.term, LogIndex: offer.lastIndex, LogTerm: offer.lastTerm,
+		}
+		m.checkVotesUpToDate(s, &request{Message: implied, by: offer.by}, UpToDate, "its vote") // s still has the log from before the step
 	}
 }
 
-// checkHoldsShownEntries checks that the last entry of s is one that its leader had shown. run is that of its term, as before the line.
-func (m *Machine) checkHoldsShownEntries(s *server, c *State, run *Run) {
-	if run.Leader == Nil || run.Leader == s.id || c.LastIndex <= run.End {
+// checkHoldsShownEntries checks that a follower is not ahead of its leader. If the state c ends at 7@2, the leader of term 2 must have
+// shown entry 7. ofTerm is what earlier lines have shown of term 2.
+func (m *Machine) checkHoldsShownEntries(s *server, c *State, ofTerm *Run) {
+	if ofTerm.Leader == Nil || ofTerm.Leader == s.id || c.LastIndex <= ofTerm.End {
 		return
 	}
 	if b := m.broken(AppendNeedsRequest, s); b != nil {
-		leader := m.Name(run.Leader)
-		b.Message = sprintf("the log of server %s ends at %s; %s, the leader of term %d, has shown no entry after %d", m.Name(s.id), m.lastText(c), leader, run.Term, m.written(run.End))
+		leader := m.Name(ofTerm.Leader)
+		b.Message = sprintf("the log of server %s ends at %s; %s, the leader of term %d, has shown no entry after %d",
+			m.Name(s.id), m.lastText(c), leader, ofTerm.Term, m.written(ofTerm.End))
 		b.Doubt(sprintf(`%s sends entries before its state has them; write that state first, with the unstored entries under "log"`, leader))
-		m.BecauseLeader(b, run.Term)
+		m.BecauseLeader(b, ofTerm.Term)
 		m.finish(b, "shows a log that ends at "+m.lastText(c), FieldLastIndex)
 	}
 }
 
-// firstCommit says that the entries after an index were not committed before a term.
+// firstCommit is where the commits of a term begin. {after: 5, term: 3} says that no entry after 5 was committed before term 3.
 type firstCommit struct{ after, term uint64 }
 
-// noteCommitTerm notes in which term entries are committed. A pre-vote may relay that to a server of an earlier term, which is
-// outside the proof.
+// noteCommitTerm keeps m.firstCommits, and compares the state c with them. A follower of term 2 may know of a commit of term 3, because
+// a pre-vote can relay it. The safety proof of formal/Core.tla does not cover that, so the report names it as an assumption.
 func (m *Machine) noteCommitTerm(s *server, c *State) {
 	for i := range m.firstCommits {
 		switch first := &m.firstCommits[i]; {
-		case first.term <= c.CurrentTerm, c.CommitIndex <= first.after:
-		case c.Role == Leader: // it has been replaced, and counts late answers
+		case first.term <= c.CurrentTerm, c.CommitIndex <= first.after: // the usual case: c has no commit of a later term
+		case c.Role == Leader: // a deposed leader has counted late answers, so these entries are committed in its term too
 			first.after = c.CommitIndex
-		case c.CommitIndex <= m.MaxCommit:
+		case c.CommitIndex <= m.MaxCommit: // another server has committed that much, and may have relayed it
 			s.commitFromVotes = max(s.commitFromVotes, c.CommitIndex)
 			m.noteAssumption("later-commit")
 		}

@@ -7,6 +7,12 @@ import (
 
 // This file checks the configuration in a recorded state against the log in that state. It need not be one step from the server's
 // previous configuration, since a snapshot or a batch of entries may skip several.
+//
+// The due configuration is the one that the log gives the server. A state may have another one for three legal reasons:
+//
+//   - The server is joining, and still has the voters with which it was started (s.isJoining).
+//   - It has the entry, and switches a little later ([Machine.mayLag], s.configLags).
+//   - It has switched just before it appends the entry ([Machine.awaitsConfigEntry]).
 
 // checkProposalsInState checks the configuration entries that leader s has appended since its last state.
 func (m *Machine) checkProposalsInState(s *server, a *Action) {
@@ -21,8 +27,9 @@ func (m *Machine) checkProposalsInState(s *server, a *Action) {
 		return
 	}
 	m.endConfigLag(s, Any)
-	s.configs[onLine] = s.configs[beforeLine]              // a win on this line has taken the new one already
-	if former, until := m.formerVoters(s); former != nil { // the same step may first have committed the previous change by these
+	// The proposal is judged by the configuration before it, although a win on this line has already taken the new one.
+	s.configs[onLine] = s.configs[beforeLine]
+	if former, until := m.formerVoters(s); former != nil { // the same step may first have committed the previous change with the former voters
 		m.checkCommitsAtLeast(s, min(until, a.After.CommitIndex), nil)
 	}
 	m.noteSecondChange(s, changes[0].Config)
@@ -50,8 +57,9 @@ func (m *Machine) noteSecondChange(s *server, next ConfigID) {
 // checkUsesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
 // one up to some index between those that s has applied and committed.
 func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
-	if s.lastLine == 0 || m.by.kind() == Restart && c.SnapshotIndex == 0 {
-		mayBeNewcomer := s.lastLine == 0 || s.isJoining || c.LastIndex == 0
+	// At a start, the configuration may come from whoever has started the server.
+	if s.isOnFirstLine() || m.by.kind() == Restart && c.SnapshotIndex == 0 {
+		mayBeNewcomer := s.isOnFirstLine() || s.isJoining || c.LastIndex == 0
 		s.isJoining = mayBeNewcomer && !m.sameVoters(c.Config, m.Group.Voters)
 	}
 	isFirstLeader := c.Role == Leader && m.Elections == 1 && m.Group.WholeRun
@@ -59,7 +67,7 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 		m.firstConfig = founding{config: cmp.Or(s.configs[beforeLine], c.Config), by: m.by}
 	}
 	due, truth := m.dueConfig(s, c)
-	s.isJoining = s.isJoining && truth != Holds
+	s.isJoining = s.isJoining && truth != Holds // it has joined once it uses the due configuration
 	// A newcomer may keep the voters with which it was started, until it has caught up. But it must not lead by them.
 	isExcused := s.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
 	s.configLags = truth == Fails && m.mayLag(s, c, &due)
@@ -84,6 +92,7 @@ func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) 
 	if len(m.changes) == 0 || !logIsShown {
 		return due, Unknown
 	}
+	// The entries up to applied must have taken effect, and those up to committed may have.
 	applied, committed := l.End, l.End
 	if m.Group.Profile.ConfigOnApply {
 		applied = c.AppliedIndex // a snapshot that it has received may still wait to be applied
@@ -99,25 +108,26 @@ func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
 	if p.ConfigOnApply || c.Role == Candidate || m.by.kind() == Restart {
 		return false
 	}
-	// The configurations up to this index must be in use.
-	settled := c.CommitIndex
+	// The configurations up to this index must be in use. For a follower that shows its disk, they must also be stored.
+	inUseUpTo := c.CommitIndex
 	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 {
 		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
 		stored, _ := m.Lineage.Common(s.logs.lastShown().Base, disk)
-		settled = min(settled, stored.Index)
+		inUseUpTo = min(inUseUpTo, stored.Index)
 	}
-	if settled > c.SnapshotIndex && (c.Role != Leader || p.CountsByFormerConfig) { // it may have committed the entry itself
-		settled--
+	if inUseUpTo > c.SnapshotIndex && (c.Role != Leader || p.CountsByFormerConfig) { // it may have committed the entry itself
+		inUseUpTo--
 	}
 	if c.Role == Leader { // it has campaigned with the entries of earlier terms
-		settled = max(settled+1, m.firstOwn(s)) - 1
+		inUseUpTo = max(inUseUpTo+1, m.firstOwn(s)) - 1
 	}
-	_, truth := m.configBetween(s.logs.lastShown().Base, max(settled, m.bootstrapEnd), c.LastIndex, c.Config)
+	_, truth := m.configBetween(s.logs.lastShown().Base, max(inUseUpTo, m.bootstrapEnd), c.LastIndex, c.Config)
 	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[beforeLine]
-	return due.tip.Index > settled && mayBeEarlier
+	return due.tip.Index > inUseUpTo && mayBeEarlier
 }
 
-// endConfigLag keeps s from counting by the lagging configuration of its last state, if its step relies on its log up to an index.
+// endConfigLag makes s count majorities by the last configuration in its log, if its previous state lagged behind that entry and its
+// step relies on the log up to an index that includes it. A win or a proposal relies on the whole log, and passes Any.
 func (m *Machine) endConfigLag(s *server, index uint64) {
 	if !s.configLags {
 		return
@@ -140,15 +150,15 @@ func (m *Machine) awaitsConfigEntry(c *State) bool {
 
 // configBetween reports whether a log has a configuration at some index from first to last. If not, it returns the one at first.
 func (m *Machine) configBetween(log Tip, first, last uint64, c ConfigID) (due configEntry, truth Truth) {
-	opaque := m.opaquePrefix(log)
-	entry, all := m.lastConfigAfter(log, opaque, func(e *configEntry) bool {
-		mayBeTurnedDown := m.Group.Profile.ConfigOnApply && !m.trail(e.config).used
+	opaque := m.opaquePrefix(log) // the entries up to here may hide configurations
+	entry, allAreKnown := m.lastConfigAfter(log, opaque, func(e *configEntry) bool {
+		mayBeTurnedDown := m.Group.Profile.ConfigOnApply && !m.trail(e.config).used // no server has used it
 		explainsIt := e.tip.Index <= last && m.sameVoters(e.config, c)
 		mustBeApplied := e.tip.Index <= first && !mayBeTurnedDown
 		return explainsIt || mustBeApplied
 	})
 	isPastBootstrap := opaque <= m.bootstrapEnd && first >= m.bootstrapEnd
-	firstConfigCounts := all && isPastBootstrap && m.firstConfig.config != 0
+	firstConfigCounts := allAreKnown && isPastBootstrap && m.firstConfig.config != 0
 	switch {
 	case entry != nil:
 		due = *entry
@@ -168,7 +178,8 @@ func (m *Machine) reportStaleConfig(b *Breach, c *State, due configEntry) {
 	}
 	b.Message = sprintf("server %s uses configuration %s; the last one %s is %s, at %s", m.Name(b.Server), used, where, right, m.TipText(due.tip))
 	if due.tip.Index == 0 {
-		b.Message = sprintf("server %s uses configuration %s; the group began with %s, and no entry %s changes that", m.Name(b.Server), used, right, where)
+		b.Message = sprintf("server %s uses configuration %s; the group began with %s, and no entry %s changes that",
+			m.Name(b.Server), used, right, where)
 	}
 	m.Because(b, due.ref, due.by, "shows configuration "+right)
 	b.Allowed = "configuration " + right

@@ -10,7 +10,7 @@ package spec
 //  2. [Machine.store] replaces s.stored before the step is judged, since the step may count on the write.
 //  3. [Machine.finishDisk] copies the term and the vote to s.disk after the step, which is thus judged by the earlier ones.
 
-// store takes what a line shows to be on the disk of s, and delivers the answers that have waited for it.
+// store records what a line shows to be on the disk of s, and delivers the answers that have waited for it.
 func (m *Machine) store(s *server, disk *State) {
 	s.stored, s.storedBy = *disk, m.by
 	m.acknowledgeDisk(s)
@@ -42,7 +42,7 @@ func (m *Machine) storeVote(s *server, c *State) {
 	m.noteDurableVote(s, c.CurrentTerm, c.VotedFor)
 }
 
-// finishDisk makes the term and the vote that a line shows as stored bind s.
+// finishDisk records that a restart must keep the stored term and vote of s, and lets the candidate count that vote.
 func (m *Machine) finishDisk(s *server) {
 	s.disk.term.raise(s.stored.CurrentTerm, m.by)
 	m.storeVote(s, &s.stored)
@@ -126,7 +126,7 @@ func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 func (m *Machine) checkKeepsStored(s *server, c *State) {
 	stored := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
 	mayBeWiped := c.LastIndex == 0 && m.mayBeRemoved(s, s.configSince.Ref)
-	if stored.Run == 0 || c.Has&HasLastIndex == 0 || mayBeWiped {
+	if !stored.hasKnownTerm() || c.Has&HasLastIndex == 0 || mayBeWiped {
 		return
 	}
 	if m.mayHold(s, stored) != Holds { // a write that replaces them may have ended just before the crash

@@ -2,50 +2,54 @@ package spec
 
 import "slices"
 
-// This file takes the first states of a whole run as given. A library or its test may put entries, a snapshot, a term and a vote
-// on a disk before any server has led.
+// This file accepts what a server's first state has on its disk. A whole run normally starts empty, but a library or its test may
+// put entries, a snapshot, a term and a vote there before any server has led. Such entries are called bootstrapped, and their
+// terms are at most [Profile.BootstrapTerm]. Without this file, the guards would find no election or request that explains them.
 
-// presetTerm gives s the term with which it starts, and the vote if that comes with a log.
+// presetTerm accepts the term in c, if that is the first state of s. It accepts a vote too, if the state also has entries.
 func (m *Machine) presetTerm(s *server, c *State) {
-	startsAsFollower := s.lastLine == 0 && c.Role == Follower
-	if !startsAsFollower || m.leader != Nil {
+	startsAsFollower := s.isOnFirstLine() && c.Role == Follower
+	if !startsAsFollower || m.hasSeenLeader() {
 		return
 	}
 	switch {
 	case c.VotedFor == Nil:
 		s.term.upTo(c.CurrentTerm, m.by)
-	case c.LastIndex > 0 && m.server(c.VotedFor).timeoutTerm == 0: // otherwise it may answer a recorded candidate, and is judged
+	case c.LastIndex > 0 && m.server(c.VotedFor).hasNeverTimedOut(): // otherwise the vote may be for a recorded election, and is judged
 		m.enter(s, c.CurrentTerm)
 		s.vote = votedFor(c.VotedFor, m.by)
 	}
 }
 
+// hasNeverTimedOut reports whether no line has shown a term in which s began an election.
+func (s *server) hasNeverTimedOut() bool { return s.timeoutTerm == 0 }
+
 // bootstrapLog gives s the first entries of its log, which no leader has written.
 func (m *Machine) bootstrapLog(s *server, a *Action) {
-	c, highest := &a.After, m.Group.Profile.BootstrapTerm
-	isFirst := s.lastLine == 0
-	// No line is lost, so nothing has reached s yet. It has only what was put on its disk, in a term up to that of the bootstrap.
-	if isFirst && m.believes(ShowsReceives) {
+	c, bootstrapTerm := &a.After, m.Group.Profile.BootstrapTerm
+	isFirstState := s.isOnFirstLine()
+	// If no line is lost, no message has reached s before its first state. It has only what was put on its disk.
+	if isFirstState && m.believes(ShowsReceives) {
 		m.startEmpty(s)
-		s.term.upTo(highest, m.by)
+		s.term.upTo(bootstrapTerm, m.by)
 	}
-	nobodyHasLed := m.leader == Nil && c.Role != Leader
-	mayBootstrap := isFirst || s.logs.onlyEmpty() && nobodyHasLed // a test may start a server, and bootstrap it afterwards
-	if !mayBootstrap || c.LastIndex == 0 || c.LastTerm > highest {
+	nobodyHasLed := !m.hasSeenLeader() && c.Role != Leader
+	mayBootstrap := isFirstState || s.logs.onlyEmpty() && nobodyHasLed // a test may start a server, and bootstrap it afterwards
+	if !mayBootstrap || c.LastIndex == 0 || c.LastTerm > bootstrapTerm {
 		return
 	}
-	last := m.rootBootstrap(a)
+	last := m.recordBootstrappedLog(a)
 	s.logs.set(Log{Base: last, End: c.LastIndex}, m.by)
 	m.allowLogsOnDisk(s)
 	m.bootstrapEnd = max(m.bootstrapEnd, c.LastIndex)
-	s.commit.upTo(c.LastIndex, m.by)
-	m.MaxCommit = max(m.MaxCommit, min(c.SnapshotIndex, c.LastIndex))
+	s.commit.upTo(c.LastIndex, m.by)                                  // bootstrapped entries may count as committed
+	m.MaxCommit = max(m.MaxCommit, min(c.SnapshotIndex, c.LastIndex)) // those in a snapshot certainly do
 	m.noteAssumption("bootstrap")
 }
 
-// rootBootstrap adds the bootstrapped log on a line to the lineage, and returns its last entry if that has a term. The terms
-// that the line does not show stay unknown.
-func (m *Machine) rootBootstrap(a *Action) (last Tip) {
+// recordBootstrappedLog adds the entries of a state to the [Lineage], the tree of all logs. It returns the last entry whose term
+// the line shows. Other terms stay unknown.
+func (m *Machine) recordBootstrappedLog(a *Action) (last Tip) {
 	c := &a.After
 	shown := slices.Concat([]Entry{{Index: c.SnapshotIndex, Term: c.SnapshotTerm}}, a.Entries, []Entry{{Index: c.LastIndex, Term: c.LastTerm}})
 	if a.showsLastTermZero() {
@@ -56,7 +60,8 @@ func (m *Machine) rootBootstrap(a *Action) (last Tip) {
 			continue
 		}
 		// No election says where a bootstrapped term begins. Its first entry does, if it directly follows a known one.
-		if m.Lineage.Find(e.Term) == 0 && e.Index == last.Index+1 {
+		isNewTerm := m.Lineage.Find(e.Term) == 0
+		if isNewTerm && e.Index == last.Index+1 {
 			m.extend(last, e.Term)
 		}
 		last = m.saw(e.Index, e.Term)
@@ -70,12 +75,13 @@ func (a *Action) showsLastTermZero() bool {
 	if c.Has&HasLastTerm != 0 {
 		return c.LastTerm == 0
 	}
+	// The line lists the entry, and a server in term 0 can have none of a later term.
 	n := len(a.Entries)
 	return c.CurrentTerm == 0 && n > 0 && a.Entries[n-1].Kind != UnknownEntry
 }
 
-// ofTermZero returns the end of a log whose entries all have term 0. [Lineage.Find] does not know their run, because
-// everywhere else that number means an unknown term.
+// ofTermZero records a log up to an index whose entries all have term 0, and returns its last entry. All such logs share one [Run].
+// It is searched for here, because to [Lineage.Find] term 0 means an unknown term.
 func (l *Lineage) ofTermZero(index uint64, ref Ref) Tip {
 	id := slices.IndexFunc(l.runs, func(r Run) bool { return r.Term == 0 && r.Rooted })
 	if id < 0 {

@@ -5,14 +5,14 @@ import "slices"
 // A state names no action, so this file names it by what has changed. One state may hold several actions of Raft.tla. It gets the
 // name of the one that the others follow from, or that needs a quorum.
 
-// nameOf returns the action of a line. That of a state follows from its claims about the time before it, or else from what the
-// machine knew.
+// nameOf returns the name of a line's action, for reports. A state is compared with the values that the line shows from before the
+// step, or else with what the machine knew of the server.
 func (m *Machine) nameOf(a *Action) string {
 	switch {
-	case a.Kind != Observe:
+	case a.Kind != Observe: // the line names its step
 	case a.Before.Has != 0:
 		return nameOfChange(&a.Before, a)
-	case m.Group.OfStates && a == m.action && m.was.Has != 0:
+	case m.Group.OfStates && a == m.action && m.was.Has != 0: // m.was is only for the current line
 		return nameOfChange(&m.was, a)
 	case m.Group.OfStates && m.Group.WholeRun:
 		return nameOfFirstState(a)
@@ -20,6 +20,7 @@ func (m *Machine) nameOf(a *Action) string {
 	return a.Name()
 }
 
+// nameOfFirstState compares a server's first state with an empty follower.
 func nameOfFirstState(a *Action) string {
 	if c := &a.After; c.VotedFor == Nil && c.CurrentTerm <= lastInitialTerm {
 		return "Init"
@@ -27,44 +28,45 @@ func nameOfFirstState(a *Action) string {
 	return nameOfChange(&State{Has: a.After.Has, Role: Follower, Config: a.After.Config}, a)
 }
 
+// nameOfChange names the step from was to the state on a. The cases are in the order of precedence.
 func nameOfChange(was *State, a *Action) string {
 	now := &a.After
 	changed := was.differences(now)
-	has := func(fields StateFields) bool { return changed&fields != 0 }
-	writes := has(HasLastIndex|HasLastTerm) || len(a.Entries) > 0
+	changes := func(fields StateFields) bool { return changed&fields != 0 }
+	writes := changes(HasLastIndex|HasLastTerm) || len(a.Entries) > 0
 	isNewConfig := func(e Entry) bool { return e.Kind == Configuration && e.Index > was.LastIndex }
-	grantsOrWithdraws := has(HasVote)
-	if has(HasTerm) { // a new term begins without a vote
+	grantsOrWithdraws := changes(HasVote)
+	if changes(HasTerm) { // a new term begins without a vote
 		grantsOrWithdraws = now.VotedFor != Nil
 	}
 	switch leads := now.Role == Leader; {
-	case has(HasRole|HasTerm) && now.Role > Follower:
+	case changes(HasRole|HasTerm) && now.Role > Follower: // a pre-candidate, a candidate or a leader
 		return [...]Kind{PreCandidate: BecomePreCandidate, Candidate: Timeout, Leader: BecomeLeader}[now.Role].String()
-	case has(HasCommit) && (leads || now.Role == UnknownRole):
+	case changes(HasCommit) && (leads || now.Role == UnknownRole):
 		return "AdvanceCommitIndex"
 	case leads && slices.ContainsFunc(a.Entries, isNewConfig):
 		return "ChangeConfiguration"
-	case has(HasSnapshot) && !leads && now.SnapshotIndex > min(was.LastIndex, now.CommitIndex):
+	case changes(HasSnapshot) && !leads && now.SnapshotIndex > min(was.LastIndex, now.CommitIndex): // it cannot have taken that one itself
 		return "InstallSnapshot"
 	case writes && leads:
 		return "ClientRequest"
-	case writes, has(HasCommit):
+	case writes, changes(HasCommit):
 		return "HandleAppendEntriesRequest"
 	case grantsOrWithdraws && now.VotedFor == a.Server:
 		return "VoteForSelf"
-	case grantsOrWithdraws && !(has(HasRole) && now.VotedFor == Nil):
+	case grantsOrWithdraws && !(changes(HasRole) && now.VotedFor == Nil): // unless it only drops its vote as it steps down
 		return "HandleRequestVoteRequest"
-	case has(HasTerm):
+	case changes(HasTerm):
 		return "UpdateTerm"
-	case has(HasRole):
+	case changes(HasRole):
 		return "BecomeFollower"
-	case has(HasSnapshot):
+	case changes(HasSnapshot):
 		return "TakeSnapshot"
-	case has(HasApplied):
+	case changes(HasApplied):
 		return "Apply"
-	case has(HasConfig):
+	case changes(HasConfig):
 		return "ApplyConfiguration"
-	case a.Stored != nil:
+	case a.Stored != nil: // only its disk can have changed
 		return "Sync"
 	}
 	return a.Name()

@@ -2,41 +2,49 @@ package spec
 
 import "cmp"
 
-// This file asks about voters and leaders that nothing in a recording of states explains. The recording may just lack an entry or
-// a name, so these findings prevent a pass and accuse nobody.
+// This file reports two things that a recording of states does not explain: voters that come from nowhere, and a leader that has
+// never been a voter. The recording may just lack an entry or a name. So both findings are inconclusive; see [Breach.Doubt].
 
-// checkVotersHaveSource asks about voters that neither the header nor any entry of a whole run has.
+// checkVotersHaveSource checks that the voters in the state c are the group's initial voters, or come from a configuration entry in
+// any log. It is the fallback for a server whose own log does not decide its configuration.
 func (m *Machine) checkVotersHaveSource(s *server, c *State) {
-	first := cmp.Or(m.Group.Voters, m.firstConfig.config)
+	initial := cmp.Or(m.Group.Voters, m.firstConfig.config) // from the header, or else from the first election
 	switch {
-	case first == 0, m.sameVoters(c.Config, first), m.hasEntryFor(c.Config):
+	case initial == 0: // unknown, so any voters may be the initial ones
 		return
-	case c.Config == s.configs[beforeLine] && m.by.kind() == Observe: // the line neither changes them nor begins to use them
+	case m.sameVoters(c.Config, initial), m.hasEntryFor(c.Config): // the voters have a source
 		return
-	case !m.Group.ConfigOf(c.Config).hasVoters(): // it waits to be added
+	case c.Config == s.configs[beforeLine] && m.by.kind() == Observe: // s had them before, and does not restart, campaign or win now
 		return
-	case !m.believes(ShowsReceives), len(m.changes) == maxConfigEntries: // the entry may be lost or forgotten
+	case !m.Group.ConfigOf(c.Config).hasVoters(): // s waits to be added
 		return
-	case m.bootstrapEnd > 0 && m.sameVoters(c.Config, cmp.Or(m.firstConfig.config, c.Config)): // they came with the first states
+	case !m.believes(ShowsReceives): // not every step has a line, so the entry may be on a missing one
 		return
-	case c.Role != Leader && (m.Group.Apart || m.leader == Nil): // the line of the entry may follow, or the group is being set up
+	case len(m.changes) == maxConfigEntries: // the list of entries is full, and may have dropped it
+		return
+	case m.bootstrapEnd > 0 && m.sameVoters(c.Config, cmp.Or(m.firstConfig.config, c.Config)):
+		// A bootstrapped entry may have set the voters, and no first election has had others.
+		return
+	case c.Role != Leader && (m.Group.Apart || !m.hasSeenLeader()):
+		// The entry may still follow in another server's file, or the group is still being set up.
 		return
 	}
 	if b := m.broken(configFromLog, s); b != nil {
-		m.reportStaleConfig(b, c, configEntry{config: first})
+		m.reportStaleConfig(b, c, configEntry{config: initial})
 		b.Doubt(`an entry that sets these voters does not show them; record every entry, with "config" if it sets one`)
 	}
 }
 
-// checkHasBeenVoter asks about a new leader that no configuration has had as a voter. One that is being removed may still win
-// (thesis §4.2.2).
+// checkHasBeenVoter checks that the new leader s is a voter in some configuration so far. That need not be its present one, since a
+// server that is being removed may still win (thesis §4.2.2).
 func (m *Machine) checkHasBeenVoter(s *server) {
-	hasVoter := func(id ConfigID) bool { return id != 0 && m.Group.ConfigOf(id).IsVoter(s.id) }
-	if m.reading != NothingMissing || s.config() == 0 || hasVoter(m.Group.Voters) {
+	isVoterIn := func(id ConfigID) bool { return id != 0 && m.Group.ConfigOf(id).IsVoter(s.id) }
+	votersAreUnknown := m.reading != NothingMissing || s.config() == 0 // a missing line may have added s
+	if votersAreUnknown || isVoterIn(m.Group.Voters) {
 		return
 	}
 	for id := range m.configs {
-		if m.configs[id].shown != 0 && hasVoter(ConfigID(id)) {
+		if wasShown := m.configs[id].shown != 0; wasShown && isVoterIn(ConfigID(id)) {
 			return
 		}
 	}
