@@ -8,10 +8,11 @@ import (
 )
 
 // This file checks Leader Completeness without any line of the leader. A leader appends after all that earlier terms have
-// committed, so no entry of its term can stand at such an index.
+// committed, so no entry of its term can stand at such an index. If 8 was committed in term 2, nobody can have 7@3.
 
-// afterEarlierCommits checks an entry against the commits of the terms before its own.
-func (c *leaderCompleteness) afterEarlierCommits(m *spec.Book, f *spec.Fact, t *spec.Tally) *spec.Breach {
+// checkCreatedEntry checks an entry against the commits of the terms before its own.
+func (c *leaderCompleteness) checkCreatedEntry(m *spec.Book, f *spec.Fact, t *spec.Tally) *spec.Breach {
+	// Keep the lowest entry of each term, for the commits that appear later in the trace.
 	entry := commitOf{f.Term, spec.Tip{Index: f.Index}, f.Server, f.Ref}
 	at, isKnown := slices.BinarySearchFunc(c.created, f.Term, func(e commitOf, term uint64) int { return cmp.Compare(e.term, term) })
 	if !isKnown {
@@ -27,8 +28,8 @@ func (c *leaderCompleteness) afterEarlierCommits(m *spec.Book, f *spec.Fact, t *
 	return nil
 }
 
-// beforeLaterEntries checks a new commit against the entries of later terms that were seen first.
-func (c *leaderCompleteness) beforeLaterEntries(m *spec.Book, f *spec.Fact, t *spec.Tally) *spec.Breach {
+// checkLaterEntries checks a new commit against the entries of later terms that were seen first.
+func (c *leaderCompleteness) checkLaterEntries(m *spec.Book, f *spec.Fact, t *spec.Tally) *spec.Breach {
 	for i := len(c.created) - 1; i >= 0 && c.created[i].term > f.Term; i-- {
 		if b := c.overwrites(m, &c.created[i], &commitOf{f.Term, f.Tip, f.Server, f.Ref}, t); b != nil {
 			b.Fields = []spec.Field{spec.FieldCommit, spec.FieldTerm}
