@@ -66,6 +66,3 @@ func (c *Checker) Heard(clients *loss.Clients) { c.ledger.Heard(clients) }
 
 // NotKnown records a question about the data that the input leaves open.
 func (c *Checker) NotKnown(sentence string) { c.ledger.NotKnown(sentence) }
-
-// Hides reports whether the options leave a rule out. It is for rules that are decided without a [Checker].
-func Hides(o Options, r *spec.Rule) bool { return o.hides(r) }

@@ -1,0 +1,143 @@
+package replay
+
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file turns breaches into findings, and lists them. A repeat of a listed finding is folded into it: it only raises
+// [Finding.Folded]. trial.go explains the strengths, which say how sure a finding is.
+
+// judge lists what a line breaks.
+func (c *Checker) judge(t *trial, a *spec.Action) {
+	for i := range t.found {
+		found := &t.found[i]
+		if found.Rule.Quality() {
+			c.flaw(found.Breach)
+			continue
+		}
+		if c.hide(found.Rule) {
+			continue
+		}
+		f := t.finding(found, a)
+		t.nameKnownFault(f)
+		t.blameKilled(f)
+		t.noteRivals(f)
+		if t.group.OfStates {
+			t.blameHook(f, a)
+		}
+		f.Open = f.strength < t.needed(f.Rule)
+		if f.Open && t.group.Complete && t.group.Apart { // the user has ruled out a missing line
+			f.Unless = cmp.Or(f.Unless, "the lines of the files happened in another order than their times say; let all servers write to one file")
+		}
+		if f.strength == ifComplete && c.folded[f.fold()] == nil {
+			f.Missing = c.excuse(t, found.missing)
+		}
+		if !t.group.OfStates || !t.isRepeated(f, false) {
+			t.count(f.Rule, f.strength)
+			c.list(f)
+		}
+		t.faulty.Add(f.Server)
+		t.accused = max(t.accused, f.strength)
+		t.lines.signs.beginnings.noteFinding(&t.lines.writer(a.Server).beginning)
+		c.undecided = true
+	}
+}
+
+// finding turns a breach into a finding. It is weaker than the readings say if its line is in doubt.
+func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
+	f := &Finding{Breach: *found.Breach, After: t.faulty.Has(found.Server), Term: t.first.State(a.Server).CurrentTerm, strength: found.strength}
+	if a.Own == besideStates { // its sender may have left the term of that request
+		f.Term = a.Message.Term
+	}
+	if f.strength == ifComplete && t.lines.mayLackTail(a) {
+		f.Doubt("the crash has taken the last lines before the restart")
+	}
+	if f.strength == ifMessages && a.Flags&spec.Ahead != 0 {
+		f.strength = ifComplete
+		f.Unless = "a line is missing, and another one has not arrived yet; check the finished files"
+	}
+	if t.followsRestartLine && f.Rule == spec.RoleGraph { // the state that it has loaded may be missing
+		f.strength = min(f.strength, ifComplete)
+	}
+	if f.strength < certain && t.hasLostLine {
+		f.Doubt("a line that is missing or could not be read explains it")
+	}
+	if f.strength < certain && t.group.OfStates {
+		t.doubtTie(f, a)
+	}
+	if f.strength < certain {
+		t.doubt(f)
+	}
+	if a.Flags&spec.SameLine != 0 || f.Doubtful {
+		f.strength = ifOnce // the line may just have been written twice
+	}
+	return f
+}
+
+// Quality lists a finding about the trace itself. It returns nil if the finding
+// is folded into an earlier one of its rule, or beyond the limit.
+func (c *Checker) Quality(rule *spec.Rule, ref spec.Ref, message string) *Finding {
+	return c.flaw(&spec.Breach{Rule: rule, Ref: ref, Message: message})
+}
+
+// Mistake is [Checker.Quality] for a line that was not understood. Findings with the same about are folded.
+func (c *Checker) Mistake(rule *spec.Rule, ref spec.Ref, about, message string) *Finding {
+	return c.flawAbout(about, &spec.Breach{Rule: rule, Ref: ref, Message: message})
+}
+
+func (c *Checker) flaw(b *spec.Breach) *Finding { return c.flawAbout("", b) }
+
+func (c *Checker) flawAbout(about string, b *spec.Breach) *Finding {
+	if c.hide(b.Rule) {
+		return nil
+	}
+	c.quality[b.Rule]++
+	f := &Finding{Breach: *b, strength: aboutTrace}
+	f.About = about
+	return c.list(f)
+}
+
+// fold is the key under which repeated findings are merged.
+type fold struct {
+	rule     *spec.Rule
+	group    uint32
+	server   spec.ID
+	strength strength
+	about    string
+}
+
+// fold returns the key under which repeats of f are merged.
+func (f *Finding) fold() fold { return fold{f.Rule, f.Group, f.Server, f.strength, f.About} }
+
+// list lists a finding, unless it is folded into an earlier one or beyond the limit.
+func (c *Checker) list(f *Finding) *Finding {
+	if c.RestsOn != nil && f.strength != aboutTrace {
+		f.About += c.RestsOn(&f.Breach)
+	}
+	key := f.fold()
+	if first := c.folded[key]; first != nil {
+		first.Folded++
+		first.LastRef = f.Ref
+		return c.unlisted(f)
+	}
+	if c.options.MaxFindings > 0 && c.listed[f.strength] >= c.options.MaxFindings {
+		return c.unlisted(f)
+	}
+	c.listed[f.strength]++
+	c.folded[key] = f
+	c.findings = append(c.findings, f)
+	c.fresh = append(c.fresh, f)
+	return f
+}
+
+// unlisted returns f marked as unlisted if [Options.Live] is set; otherwise nil.
+func (c *Checker) unlisted(f *Finding) *Finding {
+	if !c.options.Live {
+		return nil
+	}
+	f.Unlisted = true
+	c.fresh = append(c.fresh, f)
+	return f
+}

@@ -1,0 +1,48 @@
+package replay
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/invariants"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file adds up how often each rule was verified in a group, and how often it was only assumed for lack of values.
+
+// tally returns how often a rule was decided in one group.
+func (t *trial) tally(r *spec.Rule) spec.Tally {
+	n := t.machineTally(r)
+	if t.messageCheck == nil {
+		return n
+	}
+	heard := t.callTally(r)
+	decidedEachStep := func(n spec.Tally) bool { return n.Verified > 0 && n.Assumed == 0 }
+	if t.besideCalls && (decidedEachStep(n) || decidedEachStep(heard)) {
+		n.Assumed, heard.Assumed = 0, 0
+	}
+	n.Verified += heard.Verified
+	n.Assumed += heard.Assumed
+	return n
+}
+
+// machineTally is [trial.tally] without the message check.
+func (t *trial) machineTally(r *spec.Rule) spec.Tally {
+	first := &t.first
+	if n, ok := t.lines.tally(r); ok {
+		return n
+	}
+	if !r.Invariant() {
+		n, _ := first.Decided(r)
+		return n
+	}
+	for k, inv := range invariants.All {
+		if &inv.Rule == r {
+			n := first.tallies[k]
+			if inv.Held != nil {
+				n.Verified += inv.Held(first.Book)
+			}
+			return n
+		}
+	}
+	panic(fmt.Sprintf("replay: rule %s has no tally", r.ID))
+}
