@@ -7,7 +7,7 @@ import (
 )
 
 // This file catches a granted vote or an acknowledgement that arrives although nobody has sent it, as when n1 receives matchIndex 9
-// from n2, whose lines acknowledge only 7. [lines.message] calls it for a trace that the user has declared complete.
+// from n2, whose lines acknowledge only 7. [lines.checkMessage] calls it for a trace that the user has declared complete.
 
 // answerBook remembers the positive answers that were sent. Other messages are matched by [spec.Message.Fingerprint], a hash of their
 // values. The book compares only the values that both the line of the send and that of the receipt show.
@@ -38,17 +38,18 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 		book.add(key, m)
 		return false
 	}
-	logsSuchAnswers := l.group.Implied != 0 && l.group.WholeRun && book.types&(1<<m.Type) != 0
+	// A receipt without a send proves something only if the send would have had a line, and that line would have been read by now.
+	logsSuchAnswers := impliesMessages(l.group) && l.group.WholeRun && book.types&(1<<m.Type) != 0
 	sendsShown := l.knowsSent(m) || logsSuchAnswers && !l.silent
 	sender := l.writer(m.From)
 	hasOwnLines := sender.acts || l.group.WholeRun && l.acting > 1
-	senderShown := hasOwnLines && !sender.silent && a.Flags&spec.Ahead == 0
+	senderShown := hasOwnLines && !sender.silent && a.Flags&spec.Ahead == 0 // silent: lines of the sender are missing
 	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
 	canCompare := termsAreKnown && sendsShown && senderShown
 	if !m.Success || !canCompare || book.has(key, m) {
 		return false
 	}
-	if l.group.Implied != 0 && m.Type == spec.AppendEntriesResponse { // the answer to a heartbeat may have no line
+	if impliesMessages(l.group) && m.Type == spec.AppendEntriesResponse { // the answer to a heartbeat may have no line
 		if _, answered := book.highest[key]; !answered {
 			return false
 		}
@@ -56,13 +57,14 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	book.forged = cmp.Or(book.forged, a.Ref)
 	l.flaw(sentRule, []spec.Field{spec.FieldAction, spec.FieldPeer, spec.FieldMessageIndex, spec.FieldMessageResult},
 		"server %s received a %s, but no line shows server %s sending it, and none of its lines is missing", l.name(), m.Type, l.group.NameOf(m.From))
-	a.Flags |= spec.Unplaced
+	a.Flags |= spec.Unplaced                // the answer does not show the sender's current state
 	if l.group.WholeRun && !l.group.Apart { // it must not count towards a majority
 		m.Success = false
 	}
 	return true
 }
 
+// add remembers a sent answer, unless it is a refusal.
 func (b *answerBook) add(key answerKey, m *spec.Message) {
 	b.types |= 1 << m.Type
 	b.unsure = b.unsure || m.Has&spec.MsgTerm == 0 || len(b.highest) == remembered
@@ -86,6 +88,7 @@ func (b *answerBook) add(key answerKey, m *spec.Message) {
 	}
 }
 
+// has reports whether a sent answer accounts for m: the one with the same id, or else any that acknowledges at least as much.
 func (b *answerBook) has(key answerKey, m *spec.Message) bool {
 	highest, sent := b.highest[key]
 	key.id = m.ID

@@ -28,11 +28,11 @@ func (c *comparison) add(a *spec.Action) {
 	}
 }
 
-// applies gives the invariants what a server has applied. The machine's guards do not see it, since such lines may skip
+// checkApplied gives the invariants what a server has applied. The machine's guards do not see it, since such lines may skip
 // and repeat indexes.
-func (t *trial) applies(a *spec.Action, text []byte) {
+func (t *trial) checkApplied(a *spec.Action, text []byte) {
 	book := cmp.Or(t.replicas, &t.first)
-	book.Step(&spec.Action{Kind: spec.Observe, Group: a.Group, Server: a.Server, Ref: a.Ref})
+	book.Step(&spec.Action{Kind: spec.Observe, Group: a.Group, Server: a.Server, Ref: a.Ref}) // an empty step, to which the facts belong
 	for _, e := range a.Entries {
 		book.AddFact(&spec.Fact{Kind: spec.Applied, Server: a.Server, Index: a.Index, Hash: e.Hash, Known: true})
 		t.appliedEntries.add(a)

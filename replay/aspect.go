@@ -52,7 +52,8 @@ func (s *Summary) Cover(a Aspect) {
 // already is left alone, since whoever did that knows more.
 func (s *Summary) coverTopics(groups []*trial) {
 	all := []Aspect{s.elections(), s.entries(slices.ContainsFunc(groups, (*trial).showsFollowerLogs)), s.data(groups), s.clients()}
-	if isOfSteps := !slices.ContainsFunc(groups, func(t *trial) bool { return t.calls }); isOfSteps && s.Unseen != nil && s.MaxCommit > 0 {
+	isOfSteps := !slices.ContainsFunc(groups, func(t *trial) bool { return t.calls })
+	if isOfSteps && s.isOwnRecording() && s.MaxCommit > 0 {
 		all = append(all, s.majorities())
 	}
 	for _, a := range all {
@@ -65,6 +66,9 @@ func (s *Summary) coverTopics(groups []*trial) {
 	rank := func(a Aspect) uint { return uint(slices.Index(order, a.Topic)) } // other topics go last
 	slices.SortStableFunc(s.Aspects, func(a, b Aspect) int { return cmp.Compare(rank(a), rank(b)) })
 }
+
+// isOwnRecording reports whether the author of the Raft has chosen the lines, unlike those of a production system's log.
+func (s *Summary) isOwnRecording() bool { return s.Unseen != nil }
 
 // checked reports whether a rule about any of the topics was decided. Rules that the options leave out do not count.
 func (s *Summary) checked(topics ruletopic.Set) bool { return decidedIn(s.Coverage).about(topics) }
@@ -84,11 +88,12 @@ func (s *Summary) elections() Aspect {
 	return Aspect{Topic: TopicElections, Checked: true, Text: what + " of " + servers}
 }
 
-// entries does not count the ends of logs that a production log shows at an election or a start.
+// entries says how much of the replication was checked. The last indexes that a production system prints at an election or a start
+// do not count. An empty case ends in "not checked".
 func (s *Summary) entries(showsFollowerLogs bool) Aspect {
 	switch {
-	case s.Unseen != nil && s.Unseen.way == viaCalls: // see [Summary.coverCalls]
-	case s.Unseen != nil && !(showsFollowerLogs && s.Unseen.shown.has(everyStep)): // then a missing line explains any commit
+	case s.isOwnRecording() && s.Unseen.way == viaCalls: // only RPCs were recorded; [Summary.coverCalls] replaces the answer
+	case s.isOwnRecording() && !(showsFollowerLogs && s.Unseen.shown.has(everyStep)): // then a missing line explains any commit
 		if s.keepsCommits() {
 			return Aspect{Topic: TopicEntries, Checked: true, Text: "that each new leader has the committed entries"}
 		}

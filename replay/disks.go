@@ -9,7 +9,8 @@ import (
 )
 
 // This file takes the results of checks that run outside the replay, such as those of Kafka's partitions on disks, so that one
-// summary has them all.
+// summary has them all. Each method is named after what its caller has done or found, and records that in the Checker.
+// The last three write to the ledger, which works out at the end which of Kafka's records were lost; see loss.go.
 
 // Disks counts the partition data on brokers' disks that was compared.
 type Disks struct {
@@ -17,9 +18,11 @@ type Disks struct {
 	Batches            uint64
 }
 
-// Judged adds the results of rules that need no machine, such as those for a partition on a disk. Missing lines do
-// not weaken these breaches. A Doubtful one is inconclusive, and its Alternative, or else its Help, gives the other
-// explanation. about is the default for Breach.About.
+// Judged records the results of rules that the caller has checked without a machine, and returns the new findings. tallies[i] belongs
+// to rules[i]. about is the default for [spec.Breach.About], which keeps the findings of one rule from being merged as repeats.
+//
+// Missing lines do not weaken these breaches. A Doubtful one is inconclusive, and its Alternative, or else its Help, gives the other
+// explanation.
 func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) []*Finding {
 	c.fresh = c.fresh[:0]
 	if c.judged == nil {
@@ -34,21 +37,26 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 		c.judged[r].Assumed += tallies[i].Assumed
 	}
 	for _, b := range breaches {
-		if !c.hide(b.Rule) {
-			c.judged[b.Rule].Broken++
-			f := &Finding{Breach: b, strength: proven}
-			f.About = cmp.Or(b.About, about)
-			if b.Doubtful {
-				c.doubtful[b.Rule]++
-				f.Open = true
-				f.Unless = cmp.Or(b.Alternative, b.Help)
-				f.Help = ""
-				f.About += "?" // a violation must not be folded into it
-			}
-			c.list(f)
+		if !c.countIfHidden(b.Rule) {
+			c.listJudged(b, about)
 		}
 	}
 	return c.fresh
+}
+
+// listJudged counts and lists one breach for [Checker.Judged].
+func (c *Checker) listJudged(b spec.Breach, about string) {
+	c.judged[b.Rule].Broken++
+	f := &Finding{Breach: b, strength: proven}
+	f.About = cmp.Or(b.About, about)
+	if b.Doubtful {
+		c.doubtful[b.Rule]++
+		f.Open = true
+		f.Unless = cmp.Or(b.Alternative, b.Help)
+		f.Help = ""
+		f.About += "?" // with the same About, a later violation would count as a repeat of this inconclusive finding
+	}
+	c.list(f)
 }
 
 // Compared adds to the counts of data on disks. A partition with only one copy is not compared.

@@ -27,8 +27,9 @@ func (r *reading) forget(latest int) {
 	})
 }
 
-// runSearch finds every run that a machine and its invariants still name. Positions in logs are held in dozens of fields,
-// and one that a list had missed would later name the run of another term. So it looks at all of them.
+// runSearch finds every run that a machine and its invariants still refer to. A run is the entries of one term; see [spec.Lineage].
+// Dozens of fields hold the id of a run, and a freed id is used again for another term. A list of those fields could miss one, so the
+// search visits all by reflection.
 type runSearch struct {
 	found map[spec.RunID]bool
 	seen  map[address]bool
@@ -44,7 +45,7 @@ func (s *runSearch) visit(v reflect.Value) {
 	case reflect.TypeFor[spec.RunID]():
 		s.found[spec.RunID(v.Int())] = true
 		return
-	case reflect.TypeFor[spec.Lineage](), reflect.TypeFor[spec.Group](): // all readings share the group
+	case reflect.TypeFor[spec.Lineage](), reflect.TypeFor[spec.Group](): // the lineage has every run, and all machines share the group
 		return
 	}
 	switch v.Kind() {

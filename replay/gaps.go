@@ -31,8 +31,8 @@ func (t *trial) noteGaps(s *Summary) {
 		if gap := (Gap{g.Key, g.Topic, g.Cost, g.Partly}); !slices.Contains(s.Gaps, gap) && len(s.Gaps) < 2*maxNotes {
 			s.Gaps = append(s.Gaps, gap)
 		}
-		s.unread = s.unread || g.Blind
-		if g.Seldom {
+		s.unread = s.unread || g.Blind // without the results of replies, hardly anything is checked
+		if g.Seldom {                  // the key was found, so naming it would not help
 			s.note("keys", vagueReplies(g.Cost))
 			continue
 		}
@@ -48,7 +48,7 @@ func (t *trial) noteGaps(s *Summary) {
 	}
 	namesRequests := slices.ContainsFunc(t.group.Keys, func(reading string) bool { return strings.HasPrefix(reading, "inReplyTo") })
 	switch {
-	case !slices.Contains(missing, "matchIndex"):
+	case !slices.Contains(missing, "matchIndex"): // the advice below is only about that key
 	case namesRequests:
 		text += ". It is needed for those replies whose id belongs to no request, or to several"
 	default:
@@ -82,6 +82,11 @@ func (s *Summary) coverCalls() {
 	default:
 		s.Cover(Aspect{Topic: TopicEntries, Text: "the replication of entries"})
 	}
+	s.coverGaps()
+}
+
+// coverGaps adds one "not checked" line for each topic that has gaps, with all the keys that it needs.
+func (s *Summary) coverGaps() {
 	for i, g := range s.Gaps {
 		var keys []string
 		for _, other := range s.Gaps {
@@ -92,7 +97,8 @@ func (s *Summary) coverCalls() {
 		if slices.ContainsFunc(s.Notes, func(n Note) bool { return n.Text == vagueReplies(g.Cost) }) {
 			keys = []string{"replies that show what they agree to"}
 		}
-		if slices.IndexFunc(s.Gaps, func(other Gap) bool { return other.Topic == g.Topic }) == i {
+		isFirstOfTopic := slices.IndexFunc(s.Gaps, func(other Gap) bool { return other.Topic == g.Topic }) == i
+		if isFirstOfTopic {
 			s.Cover(Aspect{Topic: g.Topic, Text: g.Cost, Needs: strings.Join(keys, " and ")})
 		}
 	}

@@ -18,9 +18,9 @@ var (
 	inPlace  = assume.LocalGuess(assume.InOrder, "the lines are in order, whatever their times say", "the lines are out of order")
 )
 
-// guesses returns those on which all findings of the group rest, by the lines so far. One return is enough, because no known
-// trace of a single cluster has any. The exception is a complete trace, where a server that falls back for one line looks
-// the same.
+// guesses returns the guesses on which all findings of the group rest, by the lines so far. One jump back to an earlier state (see
+// mixture.go) is enough, because no known trace of a single cluster has any. The exception is a complete trace, where a server that
+// falls back for one line looks the same.
 func (l *lines) guesses() assume.List {
 	switch found := l.mixture(); {
 	case found != nil && found.Rule == quality.OldestLineFirst:
@@ -33,7 +33,7 @@ func (l *lines) guesses() assume.List {
 	return nil
 }
 
-// guessesOfTimes returns those on which only the rules rest that depend on the order of the lines.
+// guessesOfTimes returns the guess that the lines are in order, if a time stamp has gone back or is missing. Otherwise it returns nil.
 func (l *lines) guessesOfTimes() assume.List {
 	if l.undated.ref == 0 {
 		return nil
@@ -41,9 +41,9 @@ func (l *lines) guessesOfTimes() assume.List {
 	return inPlace
 }
 
-// guessesUnder returns those on which a breach of a rule rests.
+// guessesUnder returns the guesses on which a breach of a rule rests.
 func (l *lines) guessesUnder(r *spec.Rule) assume.List {
-	if all := l.guesses(); all != nil || r.Timeless {
+	if all := l.guesses(); all != nil || r.Timeless { // a timeless rule does not depend on the order
 		return all
 	}
 	return l.guessesOfTimes()
@@ -54,6 +54,6 @@ func (t *trial) noteGuesses(s *Summary) {
 	ofAll, ofTimes := t.lines.guesses(), t.lines.guessesOfTimes()
 	s.Assumed = s.Assumed.With(ofAll).With(ofTimes)
 	s.Mixed = s.Assumed != nil
-	findingsConfirmTimes := ofTimes != nil && t.faulty.Len() > 0
+	findingsConfirmTimes := ofTimes != nil && t.hasFindings()
 	s.Jumbled = s.Jumbled || ofAll != nil || findingsConfirmTimes
 }

@@ -10,7 +10,7 @@ import (
 
 // This file adds what is known of Raft libraries to the findings and the summary. It links a finding to the published bug that it
 // matches. It lists the hazards, which are unsafe steps of a library that did no harm in this run. And it lists the assumptions that
-// a trace needs because some of its steps lie outside the proof of Core.tla.
+// a trace needs because some of its steps lie outside Core.tla, the TLA+ model of Raft whose safety is proved.
 
 // Hazard is a [spec.Hazard] of all groups together, with what is known of it.
 type Hazard struct {
@@ -23,7 +23,7 @@ type Hazard struct {
 type knownFault struct {
 	library string   // the name of its profile
 	hazard  string   // empty if it is never harmless
-	rules   []string // the ids of those that it breaks
+	rules   []string // the ids of the rules that it breaks
 	about   string   // [spec.Breach.About], if only some of their breaches are this fault
 	issue   string
 	remedy  string
@@ -104,7 +104,7 @@ func (t *trial) noteHazards(s *Summary, skipped []string) {
 		if slices.Contains(skipped, h.Name) {
 			continue
 		}
-		if i := slices.IndexFunc(s.Hazards, func(told Hazard) bool { return told.Name == h.Name }); i >= 0 {
+		if i := slices.IndexFunc(s.Hazards, func(listed Hazard) bool { return listed.Name == h.Name }); i >= 0 {
 			s.Hazards[i].Count += h.Count
 			continue
 		}

@@ -25,8 +25,8 @@ func (c *Checker) tellHidden(t *trial) {
 	}
 }
 
-// hide reports whether a finding of a rule is hidden, and counts it if so.
-func (c *Checker) hide(r *spec.Rule) bool {
+// countIfHidden reports whether a finding of a rule is hidden, and counts it if so.
+func (c *Checker) countIfHidden(r *spec.Rule) bool {
 	isHidden := c.hidden[r] || r.Alarm() && c.options.hides(r)
 	if !isHidden {
 		return false

@@ -10,8 +10,8 @@ import (
 // This file compares the replicas of a production system by the hashes of their data and the lists of members that they log
 // ([spec.Holding]). Package holdings does the comparing; here its differences become findings.
 
-// hold compares what a line says that its server holds with what the others have said.
-func (c *Checker) hold(a *spec.Action, h *spec.Holding) {
+// compareHolding compares what a line says that its server holds with what the others have said.
+func (c *Checker) compareHolding(a *spec.Action, h *spec.Holding) {
 	for int(a.Group) >= len(c.holdings) {
 		c.holdings = append(c.holdings, nil)
 	}
@@ -19,7 +19,7 @@ func (c *Checker) hold(a *spec.Action, h *spec.Holding) {
 		c.holdings[a.Group] = holdings.New(c.groups.List[a.Group], c.options.Live)
 	}
 	if h.Data != nil {
-		c.trial(a.Group) // the log of a quiet member may have no other line
+		c.trial(a.Group) // create the trial, since the log of an idle member may have no other line
 	}
 	c.listDifferences(c.holdings[a.Group].See(a, h))
 }
@@ -47,7 +47,7 @@ func (c *Checker) listDifferences(breaches []*spec.Breach) {
 	for _, b := range breaches {
 		t := c.trial(b.Group)
 		f := &Finding{Breach: *b, strength: certain}
-		if b.Server == spec.Nil { // findings are folded by their server
+		if b.Server == spec.Nil { // no server tells such findings apart, so the first word must keep them from counting as repeats
 			f.About += strings.Fields(b.Message)[0]
 		}
 		if b.Doubtful {

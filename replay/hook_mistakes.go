@@ -12,13 +12,13 @@ import (
 // state. If it only samples the states, or goes on recording an instance that the test has killed, that looks like a fault of the
 // Raft.
 
-// nearRestart is for how many steps of a server after its restart a killed instance is suspected. Such a one soon notices its end.
+// nearRestart is for how many steps of a server after its restart a killed instance is suspected. A killed instance soon stops.
 const nearRestart = 6
 
 // countSinceRestart counts the steps of a server since its last restart, up to nearRestart.
 func (t *trial) countSinceRestart(a *spec.Action) {
 	switch left, isNear := t.suspected[a.Server]; {
-	case a.Kind == spec.Restart && t.first.State(a.Server).CurrentTerm > 0:
+	case a.Kind == spec.Restart && t.first.State(a.Server).CurrentTerm > 0: // in term 0, it is the first start
 		if t.suspected == nil {
 			t.suspected = make(map[spec.ID]int)
 		}
@@ -51,17 +51,18 @@ func (t *trial) blameHook(f *Finding, a *spec.Action) {
 	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
 		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
 	}
-	// A missing state explains neither of these, since the line contradicts itself.
+	// No missing state explains a leader without its own vote, or a follower that votes for itself: the line contradicts itself.
 	showsVote, hasOwnVote := a.After.Has&spec.HasVote != 0, a.After.VotedFor == a.Server
 	isAppointed := a.Kind == spec.BecomeLeader && showsVote && !hasOwnVote
 	campaignsAsFollower := f.Rule == spec.GrantAnswersRequest && hasOwnVote
-	if f.strength == ifComplete && !isAppointed && !campaignsAsFollower {
+	mayLackState := f.strength == ifComplete // a missing line would explain the finding
+	if mayLackState && !isAppointed && !campaignsAsFollower {
 		t.skipsSteps = t.skipsSteps || skipsCandidacy(f.Rule, a)
 	}
 	switch {
 	case isAppointed && f.Rule != spec.ElectionQuorum && !f.Rule.Invariant():
 		causes = append(causes, "if the test or another server appoints this leader, that is no election of Raft, so do not record that test")
-	case f.strength != ifComplete:
+	case !mayLackState: // each mistake below only hides or delays a step
 	case campaignsAsFollower:
 		causes = append(causes, `if the library has no role for a server that asks for votes, record it as "candidate"`)
 	case t.skipsSteps:

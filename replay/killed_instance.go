@@ -17,10 +17,10 @@ type instance struct {
 	server   spec.ID
 	lastTerm uint64     // its term at the restart, the only one that it can lead
 	state    spec.State // as far as its lines may have changed it, except for the role
-	killedAs roles      // those that it may have had at the restart
+	killedAs roles      // the roles that it may have had at the restart
 	roles    roles      // those that it may have now. They only grow, because a line that fits may still be the new instance's
 
-	crowded     bool // instances are known to run on, so its elections may have been taken for another's
+	crowded     bool // some instance is known to run on. This one may then skip terms, since its campaigns may have been taken for another's
 	commitShown bool // a line shows each change of its commit index
 	answered    bool // an answer that was on its way may have reached it, and no line has shown it acting on that
 	succeeded   bool // the new instance has heard from a leader
@@ -47,7 +47,7 @@ type ownLine struct {
 // campaign is the latest election that a killed instance may have begun. The new one begins elections in the same words.
 type campaign struct {
 	timeouts  int    // how many lines have begun it; with two, one is the killed instance's
-	term      uint64 // the instance's before the first of them
+	term      uint64 // the instance's term before the first of those lines
 	candidate bool   // it may have been a candidate then
 }
 
@@ -55,8 +55,8 @@ type campaign struct {
 const maxKilledLines = 64
 
 // follow reports whether the instance may have written a line of its server, and takes that step. now is the state of
-// the server in the machine. unseen is set if the line sends a message that no line has sent before.
-func (k *instance) follow(a *spec.Action, now *spec.State, unseen bool) bool {
+// the server in the machine. isFirstSend is set if the line sends a message that no line has sent before.
+func (k *instance) follow(a *spec.Action, now *spec.State, isFirstSend bool) bool {
 	if !k.continues(a, now) {
 		k.succeeded = k.succeeded || a.Kind == spec.Receive && isFromLeader(a.Message.Type)
 		if a.Kind == spec.BecomeLeader {
@@ -66,7 +66,7 @@ func (k *instance) follow(a *spec.Action, now *spec.State, unseen bool) bool {
 	}
 	k.step(a)
 	k.lines = lists.AppendLatest(k.lines, ownLine{a.Ref, k.state.CurrentTerm}, maxKilledLines)
-	if unseen && isFromLeader(a.Message.Type) {
+	if isFirstSend && isFromLeader(a.Message.Type) {
 		k.requests = lists.AppendLatest(k.requests, a.Message.Fingerprint(), maxKilledLines)
 	}
 	return true
@@ -85,14 +85,14 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	}
 	leads := k.roles.leader && inLastTerm
 	mayCampaign := k.roles.follower || k.roles.candidate
-	sentRequests := k.killedAs.candidate || k.killedAs.leader // that may still be answered
-	inReach := term >= k.lastTerm && (term <= s.CurrentTerm+1 || k.crowded)
+	sentRequests := k.killedAs.candidate || k.killedAs.leader                    // that may still be answered
+	canReachTerm := term >= k.lastTerm && (term <= s.CurrentTerm+1 || k.crowded) // each campaign adds one
 
 	switch a.Kind {
 	case spec.Timeout:
-		return mayCampaign && inReach && term > k.lastTerm
+		return mayCampaign && canReachTerm && term > k.lastTerm
 	case spec.BecomePreCandidate:
-		return mayCampaign && inReach
+		return mayCampaign && canReachTerm
 	case spec.BecomeLeader:
 		return k.killedAs.candidate && inLastTerm && k.answered
 	case spec.BecomeFollower:
@@ -117,11 +117,11 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	case spec.TakeSnapshot:
 		return a.Index > s.SnapshotIndex && a.Index <= s.AppliedIndex
 	case spec.Receive:
-		wasOnItsWay := m.Term == k.lastTerm || !m.Success && !successorLeads
+		wasOnItsWay := m.Term == k.lastTerm || !m.Success && !successorLeads // a refusal may have a later term
 		return sentRequests && isAnswer(m.Type) && wasOnItsWay
 	case spec.Send:
 		if m.Type == spec.RequestVoteRequest || m.Type == spec.PreVoteRequest {
-			return k.roles.candidate && inReach
+			return k.roles.candidate && canReachTerm
 		}
 		return leads && !isAnswer(m.Type)
 	}
@@ -131,7 +131,7 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 // mayHaveCommitted returns the highest index that the instance may know to be committed.
 func (k *instance) mayHaveCommitted() uint64 {
 	s := &k.state
-	if !k.commitShown || k.roles.leader && k.answered {
+	if !k.commitShown || k.roles.leader && k.answered { // it may have committed more without a line
 		return max(s.CommitIndex, s.LastIndex)
 	}
 	return s.CommitIndex
@@ -189,11 +189,11 @@ func (k *instance) disownCampaign(term uint64) {
 }
 
 // disown drops the lines that have turned out to be the new instance's.
-func (k *instance) disown(successors func(ownLine) bool) {
-	k.lines = slices.DeleteFunc(k.lines, successors)
+func (k *instance) disown(isOfNewInstance func(ownLine) bool) {
+	k.lines = slices.DeleteFunc(k.lines, isOfNewInstance)
 	for i := range k.excused {
 		e := &k.excused[i]
-		e.lines = slices.DeleteFunc(e.lines, successors)
+		e.lines = slices.DeleteFunc(e.lines, isOfNewInstance)
 	}
 }
 
@@ -205,7 +205,7 @@ var ofAllInstances = []*spec.Rule{
 // linesIn returns the lines that a breach rests on, and that the instance may have written. term is that of its server
 // after the breach.
 func (k *instance) linesIn(b *spec.Breach, term uint64) (lines []ownLine) {
-	if !k.ofEarlierRun && (b.Server != k.server || slices.Contains(ofAllInstances, b.Rule)) {
+	if !k.ofEarlierRun && (b.Server != k.server || slices.Contains(ofAllInstances, b.Rule)) { // it excuses only its own server
 		return nil
 	}
 	for _, l := range k.lines {

@@ -22,7 +22,7 @@ func (r *reading) explain(b *spec.Breach) bool {
 
 // endQuorum judges what KRaft's machine has kept for the end of the input.
 func (c *Checker) endQuorum(t *trial) {
-	if _, isKRaft := t.first.Protocol.(*kraft.Machine); !isKRaft || t.first.Ref() == 0 {
+	if _, isKRaft := t.first.Protocol.(*kraft.Machine); !isKRaft || t.first.Ref() == 0 { // Ref is 0 before the first step
 		return
 	}
 	// Two artificial steps end the input. The first passes the last facts to the invariants, and the second reports what is left.
@@ -31,7 +31,7 @@ func (c *Checker) endQuorum(t *trial) {
 		a := &spec.Action{Group: t.index, Server: anyServer, Ref: t.first.Ref(), Own: &kraft.Action{Kind: kind}}
 		t.first.Step(a)
 		t.first.observe()
-		t.compare(a)
+		t.compareReadings(a)
 		c.judge(t, a)
 	}
 }
@@ -115,7 +115,8 @@ type Opinion struct {
 
 // TakeOpinion adds the module's opinion to the machine's, before [Checker.Finish]. It returns the finding of a refusal, or nil.
 func (c *Checker) TakeOpinion(o Opinion) *Finding {
-	if c.opinion = &o; o.Refusal == nil {
+	c.opinion = &o
+	if o.Refusal == nil {
 		return nil
 	}
 	t := c.trial(o.Refusal.Group)

@@ -26,14 +26,14 @@ type lines struct {
 	lost      bool // lines of any server are missing before the next one that is replayed
 	unmatched bool // a message has arrived that no line sends
 	silent    bool // lost lines may have included sends
-	calm      bool // no line is missing, no server is starting, and no seam is open
+	calm      bool // the fast path may be taken: no line is missing, no server is starting, and no seam is open
 
 	namesMayMix bool // see [Options.MayMix]
 
 	signs *signs // evidence of mixed or misordered lines
 	round round  // the current round of restarts
 	fell  int    // how often a term or a commit index fell
-	seam  seam
+	seam  seam   // a place where older lines may follow newer ones
 	led   uint64 // the highest term in which a server became leader
 
 	unknownNames []*unknownName // names that may not refer to any server
@@ -51,7 +51,7 @@ type writer struct {
 	seq    uint64 // the number or the time of its last line that was in order
 	before uint64 // the time of the line before that one
 	late   uint64 // the number or the time of its last line that came too late
-	over   uint64 // what seq was then
+	over   uint64 // what seq was when that late line came
 	early  uint8  // number of consecutive late lines that are in order among themselves
 
 	anew      bool     // it has begun to count anew, in a trace that is not declared complete
@@ -61,14 +61,14 @@ type writer struct {
 	gap    bool // one of its lines is missing or was skipped, so its state is unknown
 	silent bool // some of its lines are missing and may have included sends
 
-	acts    bool // it has lines
-	settled bool // all checks of its start are done
-	started bool // it has started in this round
-	met     bool // its states before and after that start were compared, or it is new
-	heard   heard
+	acts    bool   // it has lines
+	settled bool   // all checks of its start are done
+	started bool   // it has started in this round
+	met     bool   // its states before and after that start were compared, or it is new
+	heard   heard  // what others received from it before its first line
 	lost    uint64 // its term before it restarted empty; 0 once its next term is known
-	past    past
-	circle  circle
+	past    past   // set while it is cut off from the history of its group
+	circle  circle // with whom it exchanges messages
 
 	known       bool         // it has lines, or a configuration names it
 	named       bool         // it is the other end of a message
@@ -110,14 +110,14 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	l.flaws = l.flaws[:0]
 	w := l.writer(a.Server)
 	switch {
-	case a.Seq == 0:
+	case a.Seq == 0: // the line has neither a number nor a time
 		replay = true
 	case a.Flags&spec.ClockSeq != 0:
-		replay = l.inTime(w, a)
+		replay = l.checkTime(w, a)
 	default:
-		replay = l.inSequence(w, a)
+		replay = l.checkNumber(w, a)
 	}
-	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
+	// The fast path. On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
 	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
 	t := w.trail
 	before := &a.Before
@@ -128,9 +128,9 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	}
 	if goesOn && before.Has != 0 {
 		onlySameTerm := before.Has == spec.HasTerm&t.at.has && before.CurrentTerm == t.at.term
-		goesOn = onlySameTerm || t.goesOn(before)
+		goesOn = onlySameTerm || t.tryAdvance(before)
 	}
-	if goesOn && (after.Has == 0 || t.goesOn(after)) {
+	if goesOn && (after.Has == 0 || t.tryAdvance(after)) {
 		t.at.ref = a.Ref
 		t.at.shown = before.Has | after.Has
 		l.signs.beginnings.now++
@@ -139,7 +139,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	}
 	switch a.Kind {
 	case spec.Send, spec.Receive:
-		l.message(w, a)
+		l.checkMessage(w, a)
 	case spec.Timeout, spec.BecomePreCandidate:
 		t.countCampaign(a.Kind)
 		l.signs.campaigned = true
@@ -154,7 +154,7 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 		w.circle.beganEmpty = true
 	}
 	if l.group.Doubled {
-		l.mixed("a configuration names a server twice")
+		l.reportMixed("a configuration names a server twice")
 	}
 	if (a.Before.Has|a.After.Has)&spec.HasVote != 0 {
 		l.checkVoteName(w, a, &a.Before)
@@ -164,9 +164,11 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	if l.seam.open {
 		l.dismissSeam(w, a)
 	}
+
+	// Decide whether the next line may take the fast path.
 	l.calm = !l.lost && l.round.starts == 0 && !l.seam.open
 	w.steady = nil
-	nothingOpen := w.settled && !w.gap && w.past.term == 0
+	nothingOpen := w.settled && !w.gap && !w.isCutOff()
 	mayBeginAgain := l.group.Guessed() && w.mayBegin()
 	if nothingOpen && !mayBeginAgain {
 		w.steady = w

@@ -9,17 +9,18 @@ import (
 // This file turns breaches into findings, and lists them. A repeat of a listed finding is folded into it: it only raises
 // [Finding.Folded]. trial.go explains the strengths, which say how sure a finding is.
 
-// judge lists what a line breaks.
+// judge lists the breaches of the current line, which are in t.found.
 func (c *Checker) judge(t *trial, a *spec.Action) {
 	for i := range t.found {
 		found := &t.found[i]
 		if found.Rule.Quality() {
-			c.flaw(found.Breach)
+			c.listFlaw(found.Breach)
 			continue
 		}
-		if c.hide(found.Rule) {
+		if c.countIfHidden(found.Rule) {
 			continue
 		}
+		// Look for other explanations first, since they can make the finding inconclusive.
 		f := t.finding(found, a)
 		t.nameKnownFault(f)
 		t.blameKilled(f)
@@ -31,10 +32,10 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 		if f.Open && t.group.Complete && t.group.Apart { // the user has ruled out a missing line
 			f.Unless = cmp.Or(f.Unless, "the lines of the files happened in another order than their times say; let all servers write to one file")
 		}
-		if f.strength == ifComplete && c.folded[f.fold()] == nil {
+		if f.strength == ifComplete && c.folded[f.fold()] == nil { // the search replays the trace, so skip it for a repeat
 			f.Missing = c.excuse(t, found.missing)
 		}
-		if !t.group.OfStates || !t.isRepeated(f, false) {
+		if !t.group.OfStates || !t.detectRepeat(f, false) { // the recorded RPCs may have shown the same fault
 			t.count(f.Rule, f.strength)
 			c.list(f)
 		}
@@ -48,7 +49,7 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 // finding turns a breach into a finding. It is weaker than the readings say if its line is in doubt.
 func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 	f := &Finding{Breach: *found.Breach, After: t.faulty.Has(found.Server), Term: t.first.State(a.Server).CurrentTerm, strength: found.strength}
-	if a.Own == besideStates { // its sender may have left the term of that request
+	if a.Own == besideStates { // the line is a recorded request, whose sender may have left that term
 		f.Term = a.Message.Term
 	}
 	if f.strength == ifComplete && t.lines.mayLackTail(a) {
@@ -68,7 +69,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 		t.doubtTie(f, a)
 	}
 	if f.strength < certain {
-		t.doubt(f)
+		t.doubtIfGuessed(f)
 	}
 	if a.Flags&spec.SameLine != 0 || f.Doubtful {
 		f.strength = ifOnce // the line may just have been written twice
@@ -76,21 +77,24 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 	return f
 }
 
+// Stands reports whether a finding is a violation, by all lines so far.
+func (c *Checker) Stands(f *Finding) bool { return f.strength >= c.trials[f.Group].needed(f.Rule) }
+
 // Quality lists a finding about the trace itself. It returns nil if the finding
 // is folded into an earlier one of its rule, or beyond the limit.
 func (c *Checker) Quality(rule *spec.Rule, ref spec.Ref, message string) *Finding {
-	return c.flaw(&spec.Breach{Rule: rule, Ref: ref, Message: message})
+	return c.listFlaw(&spec.Breach{Rule: rule, Ref: ref, Message: message})
 }
 
 // Mistake is [Checker.Quality] for a line that was not understood. Findings with the same about are folded.
 func (c *Checker) Mistake(rule *spec.Rule, ref spec.Ref, about, message string) *Finding {
-	return c.flawAbout(about, &spec.Breach{Rule: rule, Ref: ref, Message: message})
+	return c.listFlawAbout(about, &spec.Breach{Rule: rule, Ref: ref, Message: message})
 }
 
-func (c *Checker) flaw(b *spec.Breach) *Finding { return c.flawAbout("", b) }
+func (c *Checker) listFlaw(b *spec.Breach) *Finding { return c.listFlawAbout("", b) }
 
-func (c *Checker) flawAbout(about string, b *spec.Breach) *Finding {
-	if c.hide(b.Rule) {
+func (c *Checker) listFlawAbout(about string, b *spec.Breach) *Finding {
+	if c.countIfHidden(b.Rule) {
 		return nil
 	}
 	c.quality[b.Rule]++

@@ -12,8 +12,8 @@ import (
 // Loss is the verdict on a trace that breaks no rule, and in which data was lost.
 const Loss Verdict = "loss"
 
-// elections passes the unclean elections to the ledger that the machine has found in a record of Kafka's metadata log.
-func (c *Checker) elections(a *spec.Action) {
+// noteUncleanElections passes a record of Kafka's metadata log to the ledger, with the unclean elections that the machine found in it.
+func (c *Checker) noteUncleanElections(a *spec.Action) {
 	if own, ok := a.Own.(*kraft.Action); ok && own.Kind == kraft.RecordHeld {
 		c.ledger.Record(own.Record, a.Ref)
 	}
@@ -22,8 +22,8 @@ func (c *Checker) elections(a *spec.Action) {
 // Ledger returns what the lines so far show of Kafka's partitions.
 func (c *Checker) Ledger() *partitions.Ledger { return &c.ledger }
 
-// account passes an action about data to the ledger, and reports whether a was one.
-func (c *Checker) account(a *spec.Action) bool {
+// tryLedger passes an action about data to the ledger, and reports whether a was one.
+func (c *Checker) tryLedger(a *spec.Action) bool {
 	e, ok := a.Own.(*partitions.Event)
 	if ok {
 		c.ledger.See(e, a.Ref)

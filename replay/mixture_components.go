@@ -31,6 +31,7 @@ func (l *lines) hasSeparateCluster() bool {
 		}
 	}
 	return slices.ContainsFunc(talking, func(id spec.ID) bool {
+		// Both counts the servers that are in both sets.
 		return l.writers[id].circle.beganEmpty && l.linkedTo(id, talking).Both(spec.SetOf(talking...)) < len(talking)
 	})
 }

@@ -11,6 +11,16 @@ import (
 // Tests often run one cluster after another, with the same names and the same log file. Then all servers restart, and
 // some come back with an impossible state. One such server may just have lost its disk. A
 // majority of them is a different cluster.
+//
+// There are three independent signs:
+//
+//  1. In one [round] of restarts, most servers load a state that they cannot have stored ([lines.compareAcrossRestart]).
+//  2. A server restarts empty, and then goes through the early terms again ([lines.checkStartOver]).
+//  3. Servers without the group's history elect a leader in a term that is over ([lines.noteRepeatedPast]).
+//
+// A restart may take several lines to show what was loaded, so four flags of its [writer] follow it. [lines.noteStart] sets started,
+// which lasts until the round ends, and fresh, which lasts until a later line shows the term. met is set once the loaded state has been
+// compared with the old one. settled is set last, when [lines.checkBeginning] has nothing left to check.
 
 // round is a stretch of the trace in which only restarted servers write lines.
 type round struct {
@@ -34,7 +44,7 @@ func (l *lines) onlyImpossibleStartsRemain() bool {
 func (l *lines) noteStart(w *writer) {
 	w.settled = false
 	l.noteFallAtStart(w)
-	if w.at.has != 0 {
+	if w.at.has != 0 { // keep the state before the restart, for the comparison
 		w.fresh = true
 		w.at.ended = true
 		w.leave(w.at)
@@ -51,8 +61,8 @@ func (l *lines) noteStart(w *writer) {
 	l.round.starts++
 }
 
-// noteFallAtStart takes a server out of a suspected seam if it starts in the term to which it has just fallen back. etcd shows
-// the term from its disk one line before it says that it starts.
+// noteFallAtStart withdraws a fall of the term as a sign of misordered lines (a [seam]), if the server now starts in that term. etcd
+// shows the term from its disk one line before it says that it starts.
 func (l *lines) noteFallAtStart(w *writer) {
 	a := l.action
 	hasData := w.at.term > l.group.Profile.BootstrapTerm
@@ -62,27 +72,28 @@ func (l *lines) noteFallAtStart(w *writer) {
 }
 
 // checkBeginning checks the first lines of a server that is new or has just restarted.
-func (l *lines) checkBeginning(w *writer, starts bool) {
+func (l *lines) checkBeginning(w *writer, isStart bool) {
 	l.round.lines++
-	term := w.at.shown&spec.HasTerm != 0
+	showsTerm := w.at.shown&spec.HasTerm != 0
 	if w.fresh {
 		w.readsBack = l.action.Ref
 	}
-	if w.fresh && term {
-		l.compareAcrossRestart(w, &w.left[w.last])
-		w.fresh = starts // it stays fresh until the next line
+	if w.fresh && showsTerm {
+		beforeRestart := &w.left[w.last]
+		l.compareAcrossRestart(w, beforeRestart)
+		w.fresh = isStart // the line after the start may show more of what was loaded
 	}
 	switch {
-	case !w.acts:
+	case !w.acts: // its first line in the trace
 		w.acts = true
 		w.started = l.round.starts > 0
-		w.met = true
+		w.met = true // there is no earlier state to compare
 		w.past = past{term: l.led}
 		l.acting++
-	case l.round.starts > 0 && !w.started:
+	case l.round.starts > 0 && !w.started: // a server goes on without a restart, so the old cluster is still there
 		l.endRound()
 	}
-	if w.heard.messages > 0 && term {
+	if w.heard.messages > 0 && showsTerm { // others received its messages before its first line
 		l.checkLateBeginning(w)
 	}
 	w.settled = !w.fresh && w.heard.messages == 0
@@ -98,30 +109,32 @@ func (l *lines) endRound() {
 
 // compareAcrossRestart compares a server's state after a restart with its state before.
 func (l *lines) compareAcrossRestart(w *writer, before *shownState) {
-	if !w.started || w.met || before.has&w.at.has&spec.HasLastIndex == 0 {
+	bothShowLog := before.has&w.at.has&spec.HasLastIndex != 0
+	if !w.started || w.met || !bothShowLog {
 		return
 	}
 	w.met = true
 	if w.at.log == 0 && w.at.term < before.term { // it came back empty; see [lines.checkStartOver]
 		w.lost = before.term
 	}
-	if !l.lostDurableState(&w.at, before) && !l.hasMore(&w.at, before) {
+	if !l.lostDurableState(&w.at, before) && !l.gainedWhileDown(&w.at, before) {
 		return
 	}
 	l.round.impossibleStarts++
-	if n := l.round.impossibleStarts; n > 1 && 2*n > l.acting {
-		l.seemsMixed("one server after another starts with a state that it cannot have, as if it belonged to another cluster")
+	if n := l.round.impossibleStarts; n > 1 && 2*n > l.acting { // a majority, and at least two servers
+		l.reportSignOfMixture("one server after another starts with a state that it cannot have, as if it belonged to another cluster")
 	}
 }
 
 // checkStartOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
 // term. Only a new cluster goes through the early terms again.
 func (l *lines) checkStartOver(w *writer, a *spec.Action) {
+	oldTerm := w.lost // 0 unless it restarted empty
 	// Its own elections and its bootstrap say nothing about the cluster around it.
-	if w.lost == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
+	if oldTerm == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return
 	}
-	if w.at.term < w.lost {
+	if w.at.term < oldTerm {
 		l.signs.startedOver = true
 		l.signs.at = a.Ref
 	}
@@ -133,20 +146,22 @@ func (l *lines) checkStartOver(w *writer, a *spec.Action) {
 type past struct {
 	term   uint64 // the highest term that had a leader at that time; 0 if the server is not cut off
 	lost   bool   // it has lost its history; otherwise it is new
-	helped bool   // a server of the same kind has reached it
+	helped bool   // it has received a message from a server that is cut off for the same reason
 }
 
-// noteRepeatedPast notices a server that is cut off, and wins a term that is over with only the help of its own kind. The next
-// cluster in the file does that. One lost disk does not: the winner then needs a vote from a server of another kind.
+func (w *writer) isCutOff() bool { return w.past.term != 0 }
+
+// noteRepeatedPast notices a server that is cut off, and wins an old term with the help of only such servers. The next cluster in
+// the file does that. One lost disk does not: the winner then needs the vote of a server that has kept its history.
 func (l *lines) noteRepeatedPast(w *writer, a *spec.Action) {
 	switch {
-	case w.at.term > w.past.term:
+	case w.at.term > w.past.term: // it has left the old terms behind
 		w.past = past{}
-	case a.Kind == spec.BecomeLeader && (w.past.helped || l.alone(a)):
+	case a.Kind == spec.BecomeLeader && (w.past.helped || l.mayBeOnlyVoter(a)):
 		l.signs.wonAgain = true
 		l.signs.at = a.Ref
 	case a.Kind == spec.Receive:
-		if from := l.writer(a.Message.From); from.past.term != 0 && from.past.lost == w.past.lost {
+		if from := l.writer(a.Message.From); from.isCutOff() && from.past.lost == w.past.lost {
 			w.past.helped = true
 		} else {
 			w.past = past{}
@@ -154,13 +169,13 @@ func (l *lines) noteRepeatedPast(w *writer, a *spec.Action) {
 	}
 }
 
-// alone reports whether the server of a line may be the only voter of its cluster, and so needs no votes.
-func (l *lines) alone(a *spec.Action) bool {
+// mayBeOnlyVoter reports whether the server of a line may be the only voter of its cluster, and so needs no votes.
+func (l *lines) mayBeOnlyVoter(a *spec.Action) bool {
 	if c := l.group.ConfigOf(a.After.Config); c != nil {
 		return c.Quorum(spec.SetOf(a.Server))
 	}
-	// Where receipts are not shown, a winner always looks alone.
-	return l.group.Servers() == 1 || !l.group.Declared() && l.tallies[sentRule].Verified > 0
+	showsReceipts := l.tallies[sentRule].Verified > 0 // without them, every winner would look alone
+	return l.group.Servers() == 1 || !l.group.Declared() && showsReceipts
 }
 
 // lostDurableState reports whether a server comes back without its term or its vote, and without
@@ -171,13 +186,14 @@ func (l *lines) lostDurableState(now, before *shownState) bool {
 	return (now.term < before.term || lostVote) && lostEntries
 }
 
-// hasMore reports whether a server comes back with more than it had when it stopped, as
+// gainedWhileDown reports whether a server comes back with more than it had when it stopped, as
 // far as its last line showed all of that.
-func (l *lines) hasMore(now, before *shownState) bool {
+func (l *lines) gainedWhileDown(now, before *shownState) bool {
 	const state = spec.HasTerm | spec.HasLastIndex | spec.HasCommit
 	const facts = spec.ShowsTerm | spec.ShowsVote | spec.ShowsLastIndex | spec.ShowsCommit | spec.ShowsSends | spec.ShowsReceives
-	// A line that only flags a restart also shows a later step.
-	if l.action.Flags&spec.Restarted != 0 || before.shown&state != state || l.group.Shows&facts != facts {
+	includesLaterStep := l.action.Flags&spec.Restarted != 0 // the restart has no line of its own
+	mayHaveGrownUnseen := before.shown&state != state || l.group.Shows&facts != facts
+	if includesLaterStep || mayHaveGrownUnseen {
 		return false
 	}
 	further := now.term > before.term || now.log > before.log || now.commit > before.commit
@@ -193,10 +209,7 @@ func (c *Checker) StartedEmpty(group uint32) bool {
 		return false
 	}
 	l := &c.trials[group].lines
-	startMayBeLost := c.gaps > 0 && l.seam.open
+	startMayBeLost := c.gaps > 0 && l.seam.open // lines are missing, and a server's term has fallen
 	cameBackEmpty := slices.ContainsFunc(l.writers, func(w *writer) bool { return w.lost != 0 || w.past.lost })
 	return startMayBeLost || cameBackEmpty || l.hasSeparateCluster()
 }
-
-// Stands reports whether a finding is a violation, by all lines so far.
-func (c *Checker) Stands(f *Finding) bool { return f.strength >= c.trials[f.Group].needed(f.Rule) }

@@ -23,10 +23,10 @@ import (
 // beginnings tracks the starts of all servers in a trace. Its moments are counted in lines.
 type beginnings struct {
 	all     []*beginning // of each name that has lines
-	now     int
-	finding int  // the moment of the last finding; 0 if there was none
-	accused bool // a finding came close to the moment when a majority began again
-	resumed bool // the old server of a name was still running after the new one had started
+	now     int          // the current moment
+	finding int          // the moment of the last finding; 0 if there was none
+	accused bool         // a finding came close to the moment when a majority began again
+	resumed bool         // the old server of a name was still running after the new one had started
 }
 
 // beginning tracks the starts under one server name.
@@ -35,18 +35,18 @@ type beginning struct {
 	again   int  // the moment when it began again; 0 if it did not, or has since shown that it is the same server
 	accused bool // a finding came close to that moment
 	faulty  bool // one of its lines has a finding
-	reading bool // it has started, and no line has shown its term since
+	reading bool // it is reading its disk: it has started, and no line has shown its term since
 	grew    bool // it began again with a longer log than it had
 
 	talks     bool   // it has sent or received a message, or was running before the trace
-	log, term uint64 // its last index and its term before that; any cluster with the same bootstrap has them
+	log, term uint64 // its last index and its term before its first message; any cluster with the same bootstrap has them
 }
 
 // active reports whether the server takes part in a cluster. One that only waits to be added starts empty every time.
 func (s *beginning) active() bool { return s.talks || s.log > 0 || s.faulty }
 
-// near is how many lines may lie between the start of a second cluster and a finding that it causes.
-const near = 100
+// nearStart is how many lines may lie between the start of a second cluster and a finding that it causes.
+const nearStart = 100
 
 // mayHaveSecondCluster reports whether the trace may hold a second cluster, so that nothing proves a fault.
 func (l *lines) mayHaveSecondCluster() bool {
@@ -78,12 +78,12 @@ func (b *beginnings) majorityBeganAgain(after int) bool {
 func (b *beginnings) noteFinding(of *beginning) {
 	b.finding = b.now
 	of.faulty = true
-	b.weigh()
+	b.noteFindingNearStart()
 }
 
-// weigh notices if a finding and a new beginning are close together.
-func (b *beginnings) weigh() {
-	recently := max(b.now-near, 0)
+// noteFindingNearStart notices if a finding and a new beginning are close together.
+func (b *beginnings) noteFindingNearStart() {
+	recently := max(b.now-nearStart, 0)
 	if b.finding <= recently {
 		return
 	}
@@ -93,25 +93,27 @@ func (b *beginnings) weigh() {
 	}
 }
 
-// beginAgain looks for servers that begin a second time.
-func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
+// watchStarts suspects a server of belonging to a second cluster if it starts late or without its log. A later line may clear it.
+func (l *lines) watchStarts(w *writer, a *spec.Action, isStart bool) {
 	all := &l.signs.beginnings
 	own := &w.beginning
 	all.now++
 	// A server that first starts when others are already at work may belong to the next cluster as well.
-	late := !own.seen && slices.ContainsFunc(all.all, func(o *beginning) bool { return o.talks })
+	isLatecomer := !own.seen && slices.ContainsFunc(all.all, func(o *beginning) bool { return o.talks })
 	if !own.seen {
 		own.seen = true
-		own.talks = !starts
+		own.talks = !isStart
 		all.all = append(all.all, own)
 	}
 	own.talks = own.talks || a.Kind == spec.Send || a.Kind == spec.Receive
-	if !own.talks {
+	if !own.talks { // all that it has so far is bootstrapped
 		own.log = max(own.log, w.at.log)
 		if own.term == 0 {
 			own.term = w.at.term
 		}
 	}
+
+	// Look for the old server of this name while the new one starts.
 	receivesWithLongerLog := a.Kind == spec.Receive && a.Before.LastIndex > w.at.log
 	if own.reading && receivesWithLongerLog && l.continuesOldState(w, a) {
 		all.resumed = true // the old server is at work while the new one reads its disk
@@ -120,21 +122,23 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 		all.resumed = all.resumed || own.reading // two servers of this name are starting at the same time
 		own.reading = true
 	}
-	shows := own.reading && a.After.Has&spec.HasTerm != 0 // the term that it has read back
-	own.reading = own.reading && !shows
-	lostLog := starts && w.at.has != 0 && !w.hasLog(&a.After, len(all.all))
+	showsLoadedTerm := own.reading && a.After.Has&spec.HasTerm != 0
+	own.reading = own.reading && !showsLoadedTerm
+
+	// Raise the suspicion, or drop it.
+	lostLog := isStart && w.at.has != 0 && !w.hasLog(&a.After, len(all.all))
 	switch {
-	case starts && late, lostLog:
+	case isStart && isLatecomer, lostLog:
 		own.again = all.now
 		l.signs.at = a.Ref
 		own.grew = w.at.has&spec.HasLastIndex != 0 && a.After.LastIndex > w.at.log
-	case own.again == 0:
-	case shows:
+	case own.again == 0: // it is not suspected
+	case showsLoadedTerm: // with its old term, it is the old server after all
 		if term := a.After.CurrentTerm; !own.grew && term > l.group.Profile.BootstrapTerm && w.hasTerm(term) {
 			own.again = 0
 			own.accused = false
 		}
-		all.weigh()
+		all.noteFindingNearStart()
 	case a.Kind == spec.Receive && l.hearsOldCluster(w, a):
 		own.again = 0
 		own.accused = false
@@ -156,7 +160,7 @@ func (l *lines) continuesOldState(w *writer, a *spec.Action) bool {
 	return slices.ContainsFunc(w.left, func(p shownState) bool { return p.ended && p.leadsTo(&now) })
 }
 
-// mayBegin reports whether [lines.beginAgain] needs to see the next line.
+// mayBegin reports whether [lines.watchStarts] needs to see the next line.
 func (t *trail) mayBegin() bool {
 	return !t.beginning.talks || t.beginning.again != 0 || t.beginning.reading
 }
@@ -165,25 +169,25 @@ func (t *trail) mayBegin() bool {
 // bootstrap in another way than this one did, with one entry for each server.
 func (t *trail) hasLog(now *spec.State, servers int) bool {
 	bootstrap := max(t.beginning.log, uint64(servers))
-	afterCrash := now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
-	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > bootstrap && afterCrash
+	fitsCrash := now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log // a crash takes only uncommitted entries
+	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > bootstrap && fitsCrash
 }
 
 // hasTerm reports whether a restarted server still has its term, and that is not the one it began with.
 func (t *trail) hasTerm(term uint64) bool { return term > t.beginning.term && term == t.at.term }
 
 // detectResumption detects a line that jumps back to the server's state before its restart.
-func (l *lines) detectResumption(w *writer, was *shownState, named bool) {
+func (l *lines) detectResumption(w *writer, was *shownState, isRoleStep bool) {
 	now := &w.at
-	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term // the term changed without the line that announces it
+	leaps := !isRoleStep && l.group.Profile.RolesAnnounced && now.term != was.term // the term changed without the line that announces it
 	sharesFile := l.group.Guessed() && !l.group.Apart
 	if !sharesFile || !leaps && was.leadsTo(now) {
 		return
 	}
 	if w.fresh && now.log == was.log {
-		return
+		return // it is still loading its state
 	}
-	if !w.fresh && l.changes(was, now, named) < 2 {
+	if !w.fresh && l.countChanges(was, now, isRoleStep) < 2 {
 		return // a server at fault may lose one thing
 	}
 	for i := range w.left {

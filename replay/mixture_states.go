@@ -83,7 +83,7 @@ func (p *shownState) String() string {
 
 // trail is the recent history of states under one server name.
 type trail struct {
-	at     shownState
+	at     shownState   // the current state
 	steady *writer      // the writer whose next line may take the fast path; nil if none may
 	left   []shownState // the latest states that the lines jumped away from
 	last   int          // the index of the latest of them
@@ -105,13 +105,13 @@ type candidacy struct {
 	lines int // how often it came; 0 if the server has not campaigned
 }
 
-// mostLeft is how many states are remembered under one name. If twenty clusters take
+// maxLeftStates is how many states are remembered under one name. If twenty clusters take
 // turns line by line, a third of the returns are noticed. That is plenty.
-const mostLeft = 8
+const maxLeftStates = 8
 
-// goesOn is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
+// tryAdvance is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
 // records those. A leader whose commit index rises may have jumped to an earlier state, so it takes the slow path.
-func (t *trail) goesOn(c *spec.State) bool {
+func (t *trail) tryAdvance(c *spec.State) bool {
 	p := &t.at
 	switch {
 	case c.Has&trackedFields&^p.has != 0, // it shows a field for the first time
@@ -137,12 +137,12 @@ func (t *trail) goesOn(c *spec.State) bool {
 
 // leave remembers a state that the lines jump away from.
 func (t *trail) leave(p shownState) {
-	if len(t.left) < mostLeft {
+	if len(t.left) < maxLeftStates {
 		t.last = len(t.left)
 		t.left = append(t.left, p)
 		return
 	}
-	t.last = (t.last + 1) % mostLeft
+	t.last = (t.last + 1) % maxLeftStates
 	t.left[t.last] = p
 }
 

@@ -60,7 +60,7 @@ func TestShownStatesCompare(t *testing.T) {
 	expect(false, usual, usual+"log=3", "or only entries")
 	expect(false, usual+"vote=", usual+"log=3", "a first vote is no lost one")
 
-	relation = l.hasMore
+	relation = l.gainedWhileDown
 	expect(false, usual, usual, "it comes back as it was")
 	expect(false, usual, usual+"vote=", "a lost vote is less")
 	expect(false, "term=5", usual, "its last line did not show all that it had")

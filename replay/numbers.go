@@ -8,14 +8,14 @@ import (
 
 // This file checks the line numbers or time stamps of each server, to find lines that are missing, repeated or late.
 
-// inSequence checks the number of a line and reports whether to replay it. Repeated and late lines are skipped.
-func (l *lines) inSequence(w *writer, a *spec.Action) bool {
+// checkNumber checks the number of a line and reports whether to replay it. Repeated and late lines are skipped.
+func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 	if a.Flags&spec.LinesLost != 0 {
 		l.flaw(numberRule, nil, "lines are missing before line %d (server %s); the steps of all servers in that gap are unknown",
 			a.Seq, l.name())
 	}
 	last := w.seq
-	sparse := a.Flags&spec.SparseSeq != 0
+	sparse := a.Flags&spec.SparseSeq != 0 // the numbers may skip, as when servers share a counter
 	w.counts = !sparse
 	switch {
 	case last == 0, a.Seq == last+1, sparse && a.Seq > last:
@@ -25,7 +25,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	case countsAnew(a, last):
 		l.tallies[numberRule].Verified++
 		w.anew = !l.group.Complete
-		w.silent = w.silent || w.anew
+		w.silent = w.silent || w.anew // the crash may have taken its last lines, and sends among them
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
@@ -69,12 +69,12 @@ func (l *lines) mayLackTail(a *spec.Action) bool {
 	return w.anew && w.readsBack == a.Ref && showsDisk
 }
 
-// misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.
-const misread = 4
+// enoughLate is how many consecutive lines must go back in time before we blame the one stamp before them instead.
+const enoughLate = 4
 
-// inTime is [lines.inSequence] for time stamps. If one goes back, lines are out of order and the server's state is
+// checkTime is [lines.checkNumber] for time stamps. If one goes back, lines are out of order and the server's state is
 // unknown.
-func (l *lines) inTime(w *writer, a *spec.Action) bool {
+func (l *lines) checkTime(w *writer, a *spec.Action) bool {
 	if a.Seq >= w.seq {
 		if a.Seq > w.seq {
 			w.before = w.seq
@@ -87,13 +87,13 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 	w.gap = true
 	w.steady = nil
 	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
-	if a.Seq < w.before || w.early > 0 && a.Seq < w.late {
+	if a.Seq < w.before || w.early > 0 && a.Seq < w.late { // older than 10, or than the previous late line
 		w.early = 0
 	} else {
 		w.early++
 	}
 	l.noteLate(w, a.Seq)
-	if w.early == misread {
+	if w.early == enoughLate {
 		w.seq = a.Seq
 		w.early = 0
 		return true
@@ -107,10 +107,12 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 // alternate.
 func (l *lines) noteLate(w *writer, seq uint64) {
 	// In 50, 7, 51, 8, the late lines rise (7, 8), and so do the others (50, 51). That is one turn.
-	if seq >= w.late && seq < w.over && w.over < w.seq {
+	lateLinesRise := seq >= w.late && seq < w.over
+	otherLinesRise := w.over < w.seq
+	if lateLinesRise && otherLinesRise {
 		l.signs.turns++
 		if l.signs.turns == enoughTurns {
-			l.seemsMixed("its time stamps or line numbers keep going back and forth")
+			l.reportSignOfMixture("its time stamps or line numbers keep going back and forth")
 		}
 	}
 	w.late = seq

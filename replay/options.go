@@ -47,7 +47,8 @@ type Options struct {
 	// OwnSituations counts situations only in the traces of a test's recorder. That saves a tenth of the time on all others.
 	OwnSituations bool
 
-	// Module also takes each line as a step of Raft.tla, or each state as steps of Core.tla. That is far slower, and a saved state does not continue it.
+	// Module also takes each line as a step of Raft.tla, or each state as steps of Core.tla. That is far slower,
+	// and a saved state does not continue it.
 	Module bool
 
 	// SecondOpinion has Core.tla judge each whole run of states, up to so many states and entries in all. It adds no finding,
@@ -61,7 +62,8 @@ type Options struct {
 // Rules returns every rule of replay: the guards of the machines and the safety
 // invariants, in the order of their ids.
 func Rules() []*spec.Rule {
-	rules := slices.Concat(spec.Rules, quality.Rules, kraft.WithRecords, replicas.Rules, transactions.Rules, consumers.Rules, clients.Rules, own.Rules, msgcheck.Alarms)
+	rules := slices.Concat(spec.Rules, quality.Rules, kraft.WithRecords, replicas.Rules, transactions.Rules,
+		consumers.Rules, clients.Rules, own.Rules, msgcheck.Alarms)
 	rules = append(rules, msgcheck.StaleRequestRefused, clients.Linearizable)
 	for _, inv := range invariants.All {
 		rules = append(rules, &inv.Rule)
@@ -75,9 +77,9 @@ func Hides(o Options, r *spec.Rule) bool { return o.hides(r) }
 
 // hides reports whether Only or Skip excludes a rule.
 func (o *Options) hides(r *spec.Rule) bool {
-	return len(o.Only) > 0 && !names(o.Only, r) || names(o.Skip, r)
+	return len(o.Only) > 0 && !namesRule(o.Only, r) || namesRule(o.Skip, r)
 }
 
-func names(list []string, r *spec.Rule) bool {
+func namesRule(list []string, r *spec.Rule) bool {
 	return slices.Contains(list, r.ID) || slices.Contains(list, r.Name)
 }

@@ -13,7 +13,7 @@ const onlyFalls = 4
 
 // countFalls counts how often terms and commit indexes decrease. If they rarely increase, the log is in reverse order.
 func (l *lines) countFalls(w *writer, was *shownState) {
-	isMergedByTime := l.group.Apart && l.undated.ref == 0
+	isMergedByTime := l.group.Apart && l.undated.ref == 0 // a file for each server, with sound time stamps
 	switch {
 	case (w.counts || isMergedByTime) && !l.looksForMixture(): // the order is certain, so the server itself has gone back
 		return
@@ -34,7 +34,7 @@ func (l *lines) countFalls(w *writer, was *shownState) {
 		rose += w.rose
 	}
 	if l.fell > onlyFalls*rose {
-		l.backwards("the lines are in reverse order: terms, commit indexes and log indexes keep falling")
+		l.reportMisordered("the lines are in reverse order: terms, commit indexes and log indexes keep falling")
 	}
 }
 
@@ -51,7 +51,8 @@ func (l *lines) noteFallBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
 	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting { // a majority, and at least two servers
-		b := l.backwards("older lines come after newer ones: one server after another falls back to an earlier term, and none continues where it was")
+		b := l.reportMisordered("older lines come after newer ones: one server after another falls back to an earlier term, " +
+			"and none continues where it was")
 		if b != nil { // a second cluster that lags behind looks the same
 			b.Help = "put the oldest lines first; if the file mixes clusters, " + oneFile
 		}
@@ -60,6 +61,7 @@ func (l *lines) noteFallBack() {
 
 // dismissSeam dismisses a suspected seam if a server continues normally across it.
 func (l *lines) dismissSeam(w *writer, a *spec.Action) {
+	// A server that has just restarted (fresh) continues nothing.
 	if (a.Before.Has|a.After.Has)&spec.HasTerm != 0 && !w.fresh && !l.seam.fallen.Has(a.Server) {
 		l.seam = seam{}
 	}
@@ -110,7 +112,7 @@ func (l *lines) noteEarlyMessage(from *writer, a *spec.Action) {
 		h.log = 0
 	}
 	switch {
-	case m.Term < h.term:
+	case m.Term < h.term: // only indexes of the highest term are compared
 	case m.Type == spec.AppendEntriesRequest:
 		h.log = max(h.log, m.LogIndex+m.Entries)
 	case m.Type == spec.AppendEntriesResponse && m.Success:
@@ -124,18 +126,18 @@ func (l *lines) checkLateBeginning(w *writer) {
 	h := w.heard
 	w.heard = heard{}
 	shorterLog := w.at.has&spec.HasLastIndex != 0 && w.at.log < h.log
-	before := w.at.term < h.term || w.at.term == h.term && shorterLog
-	if h.messages < enoughHeard || !before {
+	isBehind := w.at.term < h.term || w.at.term == h.term && shorterLog
+	if h.messages < enoughHeard || !isBehind {
 		return
 	}
-	b := l.backwards("the logs seem to be concatenated: the lines of server %s begin here, but others have already received %d messages from it "+
-		"that show a later state", l.name(), h.messages)
+	b := l.reportMisordered("the logs seem to be concatenated: the lines of server %s begin here, but others have already received "+
+		"%d messages from it that show a later state", l.name(), h.messages)
 	if b != nil {
 		b.Help = "pass each server's file separately: tracecheck check n1.log n2.log n3.log"
 	}
 }
 
-// backwards reports that the lines are in the wrong order. It returns nil if the trace already has such a finding.
-func (l *lines) backwards(format string, args ...any) *spec.Breach {
-	return l.provesNothing(orderRule, []spec.Field{spec.FieldTerm, spec.FieldCommit, spec.FieldLastIndex}, format, args...)
+// reportMisordered reports that the lines are in the wrong order. It returns nil if the trace already has such a finding.
+func (l *lines) reportMisordered(format string, args ...any) *spec.Breach {
+	return l.reportUnusable(orderRule, []spec.Field{spec.FieldTerm, spec.FieldCommit, spec.FieldLastIndex}, format, args...)
 }

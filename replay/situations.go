@@ -83,7 +83,8 @@ func (t *trial) counter() *situations.Counter {
 
 // countSituations adds the situations of a group to the summary.
 func (t *trial) countSituations(s *Summary) {
-	if t.situations == nil || !t.hasCalls() && t.shown.kinds&(1<<spec.Send) == 0 {
+	showsSends := t.shown.kinds&(1<<spec.Send) != 0
+	if t.situations == nil || !t.hasCalls() && !showsSends {
 		return
 	}
 	if s.Situations == nil {

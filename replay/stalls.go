@@ -62,8 +62,8 @@ func (t *trial) stallView() stall.View {
 func (t *trial) showsProgress() bool {
 	g := t.group
 	isInOrder := !g.Apart && !g.Conventions.Denies(conventions.InOrder)
-	if g.Conventions.Holds(conventions.InOrder) {
-		isInOrder = g.Counted // files that were joined end to end are not
+	if g.Conventions.Holds(conventions.InOrder) { // the header promises one clock for all files
+		isInOrder = g.Counted // the reader clears Counted if the files were joined end to end
 	}
 	return g.Complete && isInOrder && !g.Recording.CallsBeside
 }

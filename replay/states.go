@@ -11,8 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A recording may have both the states of the servers and their calls. The machine replays the states, and the message check judges
-// the calls, which lack the order that the machine needs. This file joins the two in one trial, so that a fault counts once.
+// A recording may have both the states of the servers and their RPCs, called calls. The machine replays the states. The message check
+// (package msgcheck) judges the calls, which lack the order that the machine needs. Package replies compares each granted vote and each
+// acknowledgement with the states of its sender. This file joins the three in one trial, so that a fault counts once.
 
 // recordedStates is the part of a trial for a recording of states.
 type recordedStates struct {
@@ -31,7 +32,6 @@ type recordedStates struct {
 	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none
 	hasChanges         bool     // an entry has shown the configuration that it sets
 	hiddenKept         evidence // what some restart did not show
-
 }
 
 // fault is a finding, as far as the states and the calls can both show it.
@@ -51,7 +51,7 @@ func (t *trial) hasCalls() bool { return t.calls || t.besideCalls && t.messageCh
 // beginCalls prepares a trial for its first call.
 func (t *trial) beginCalls() {
 	t.messageCheck = msgcheck.New(t.group)
-	t.calls = t.shown.kinds == 0
+	t.calls = t.shown.kinds == 0 // no step has come so far
 	if t.calls {
 		t.others = nil
 		return
@@ -64,7 +64,8 @@ func (t *trial) beginCalls() {
 
 // beginSteps prepares a trial that has had only calls for its first step.
 func (t *trial) beginSteps(o *Options) {
-	t.calls, t.besideCalls, t.replicas = false, true, new(t.first)
+	t.calls, t.besideCalls = false, true
+	t.replicas = new(t.first) // that reading has seen only the "applied" lines, and goes on with them
 	t.openReadings(o)
 }
 
@@ -86,6 +87,12 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 	}
 	t.isDeclaredComplete = c.groups.Complete
 	t.countSinceRestart(a)
+	t.pairRestart(a)
+	t.noteVoterChange(a)
+}
+
+// pairRestart makes a restart count once, whether it has a line among the calls or shows only in a state.
+func (t *trial) pairRestart(a *spec.Action) {
 	if a.Kind == spec.Restart && t.besideCalls && !t.announced.Has(a.Server) {
 		t.counter().Call(a, &spec.Call{Restart: true})
 		t.messageCheck.Restart(a)
@@ -94,8 +101,12 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 	if a.Kind == spec.Restart {
 		t.announced.Remove(a.Server)
 	}
+}
+
+// noteVoterChange notes the first state with other voters than the header. It also tells the message check.
+func (t *trial) noteVoterChange(a *spec.Action) {
 	t.hasChanges = t.hasChanges || slices.ContainsFunc(a.Entries, func(e spec.Entry) bool { return e.Config != 0 })
-	if t.changedAt == 0 && hasOtherVoters(g, a.After.Config) {
+	if t.changedAt == 0 && hasOtherVoters(t.group, a.After.Config) {
 		t.changedAt = a.Ref
 		if t.besideCalls {
 			t.messageCheck.VotersChange(a.Ref)
@@ -113,11 +124,11 @@ func (c *Checker) compareState(t *trial, a *spec.Action) {
 	c.listReplies(t)
 }
 
-// compareReplies counts the replies of the last calls towards the majorities of the states, and compares them with those.
+// compareReplies counts the replies of the last calls towards the majorities of the states, and compares each with its sender's states.
 // flags are those of the current line.
 func (c *Checker) compareReplies(t *trial, flags spec.ActionFlags) {
 	for _, r := range t.messageCheck.Agreements() {
-		if t.replies == nil || c.gaps > 0 || t.hasLostLine {
+		if t.replies == nil || c.gaps > 0 || t.hasLostLine { // the comparison needs every state
 			break
 		}
 		if r.IsRequest {
@@ -192,8 +203,8 @@ func (c *Checker) listReplies(t *trial) {
 	}
 }
 
-// isRepeated remembers a finding, and reports whether the other kind of line has shown the same fault, with at least its certainty.
-func (t *trial) isRepeated(f *Finding, isOfCall bool) bool {
+// detectRepeat remembers a finding, and reports whether the other kind of line has shown the same fault, with at least its certainty.
+func (t *trial) detectRepeat(f *Finding, isOfCall bool) (isRepeat bool) {
 	const ofVotes = ruletopic.SingleVote | ruletopic.KeptVotes
 	isSame := func(known fault) bool {
 		isSameRule := known.rule == f.Rule || known.rule.Topics.HasAny(ofVotes) && f.Rule.Topics.HasAny(ofVotes)

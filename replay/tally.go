@@ -15,13 +15,14 @@ func (t *trial) tally(r *spec.Rule) spec.Tally {
 	if t.messageCheck == nil {
 		return n
 	}
-	heard := t.callTally(r)
+	ofCalls := t.callTally(r)
+	// States and calls show the same steps. If either has decided them all, it does not matter what the other had to assume.
 	decidedEachStep := func(n spec.Tally) bool { return n.Verified > 0 && n.Assumed == 0 }
-	if t.besideCalls && (decidedEachStep(n) || decidedEachStep(heard)) {
-		n.Assumed, heard.Assumed = 0, 0
+	if t.besideCalls && (decidedEachStep(n) || decidedEachStep(ofCalls)) {
+		n.Assumed, ofCalls.Assumed = 0, 0
 	}
-	n.Verified += heard.Verified
-	n.Assumed += heard.Assumed
+	n.Verified += ofCalls.Verified
+	n.Assumed += ofCalls.Assumed
 	return n
 }
 

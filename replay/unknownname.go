@@ -58,8 +58,8 @@ func (l *lines) checkVoteName(w *writer, a *spec.Action, claim *spec.State) {
 	if claim.Has&spec.HasVote == 0 || claim.VotedFor == spec.Nil {
 		return
 	}
-	of := l.writer(claim.VotedFor)
-	if of.known || l.isServer(of, claim.VotedFor) {
+	other := l.writer(claim.VotedFor)
+	if other.known || l.isServer(other, claim.VotedFor) {
 		// It "voted for 0" and now votes for a real server in the same term. So 0 meant no vote.
 		if w.blank != nil && w.blankTerm == term {
 			w.blank.proven = true
@@ -69,21 +69,22 @@ func (l *lines) checkVoteName(w *writer, a *spec.Action, claim *spec.State) {
 	declared := l.group.Declared()
 	blank := slices.Contains(blanks, strings.ToLower(l.group.NameOf(claim.VotedFor)))
 	// Believe the name if a message has used it, or if it looks real and there is no list of servers to check it against.
-	if of.named || !blank && !declared {
+	if other.named || !blank && !declared {
 		return
 	}
-	s := l.unknownName(of, claim.VotedFor, a)
-	s.votes++
-	s.blank = blank
+	u := l.unknownName(other, claim.VotedFor, a)
+	u.votes++
+	u.blank = blank
 	votedAlready := w.at.vote != "" && w.at.term == term
 	if declared || term == 0 || votedAlready {
-		s.proven = true
+		u.proven = true
 	}
 	if blank && declared {
 		claim.VotedFor = spec.Nil
 		return
 	}
-	w.blank = s
+	// Hide the vote from the machine. A real vote in the same term may still prove that it meant none.
+	w.blank = u
 	w.blankTerm = term
 	claim.Has &^= spec.HasVote
 	claim.VotedFor = spec.Nil
@@ -94,36 +95,36 @@ func (l *lines) notePeer(a *spec.Action, id spec.ID) {
 	if id == spec.Nil || id == a.Server {
 		return
 	}
-	of := l.writer(id)
-	of.named = true
-	if !of.known && !l.isServer(of, id) {
-		l.unknownName(of, id, a).peers++
+	other := l.writer(id)
+	other.named = true
+	if !other.known && !l.isServer(other, id) {
+		l.unknownName(other, id, a).peers++
 	}
 }
 
-func (l *lines) unknownName(of *writer, id spec.ID, a *spec.Action) *unknownName {
-	if of.unknownName == nil {
-		of.unknownName = &unknownName{id: id, first: a.Ref}
-		l.unknownNames = append(l.unknownNames, of.unknownName)
+func (l *lines) unknownName(other *writer, id spec.ID, a *spec.Action) *unknownName {
+	if other.unknownName == nil {
+		other.unknownName = &unknownName{id: id, first: a.Ref}
+		l.unknownNames = append(l.unknownNames, other.unknownName)
 	}
-	return of.unknownName
+	return other.unknownName
 }
 
-// unknown reports whether an unknown name is certainly a mistake in the trace.
-func (l *lines) unknown(s *unknownName) bool {
-	if l.isServer(l.writers[s.id], s.id) {
+// isMistake reports whether an unknown name is certainly a mistake in the trace.
+func (l *lines) isMistake(u *unknownName) bool {
+	if l.isServer(l.writers[u.id], u.id) {
 		return false
 	}
-	if s.peers == 0 { // it only ever appears as a vote, which must be an impossible one
-		return s.proven && (s.blank || l.group.Shows&spec.ShowsConfig != 0)
+	if u.peers == 0 { // it only ever appears as a vote, which must be an impossible one
+		return u.proven && (u.blank || l.group.Shows&spec.ShowsConfig != 0)
 	}
 	// It must take the place of a declared server in messages.
-	return s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
+	return u.peers >= enoughPeers && l.group.Declared() && l.neverAddressed() != spec.Nil
 }
 
-// unnamed returns a declared server that acts and that no message names. Its peers must have another name for it. In the
+// neverAddressed returns a declared server that acts and that no message names. Its peers must have another name for it. In the
 // file of a single server, no peer has lines that could name it.
-func (l *lines) unnamed() spec.ID {
+func (l *lines) neverAddressed() spec.ID {
 	if l.acting < 2 {
 		return spec.Nil
 	}
@@ -137,13 +138,13 @@ func (l *lines) unnamed() spec.ID {
 
 // misnamed reports whether servers have several names, so that no vote and no message proves anything.
 func (l *lines) misnamed() bool {
-	return slices.ContainsFunc(l.unknownNames, func(s *unknownName) bool { return !s.blank && l.unknown(s) })
+	return slices.ContainsFunc(l.unknownNames, func(u *unknownName) bool { return !u.blank && l.isMistake(u) })
 }
 
 // countUnknownNames counts the names that refer to no server.
 func (l *lines) countUnknownNames() (n int) {
-	for _, s := range l.unknownNames {
-		if l.unknown(s) {
+	for _, u := range l.unknownNames {
+		if l.isMistake(u) {
 			n++
 		}
 	}
@@ -152,21 +153,21 @@ func (l *lines) countUnknownNames() (n int) {
 
 // reportUnknownNames returns a flaw for each name that stands for no server.
 func (l *lines) reportUnknownNames() (flaws []*spec.Breach) {
-	for _, s := range l.unknownNames {
-		if !l.unknown(s) {
+	for _, u := range l.unknownNames {
+		if !l.isMistake(u) {
 			continue
 		}
-		name := l.group.NameOf(s.id)
-		b := &spec.Breach{Rule: quality.UnknownServer, Group: l.group.Index, Server: s.id, Ref: s.first}
+		name := l.group.NameOf(u.id)
+		b := &spec.Breach{Rule: quality.UnknownServer, Group: l.group.Index, Server: u.id, Ref: u.first}
 		switch {
-		case s.blank && s.peers == 0:
-			b.Message = fmt.Sprintf("votedFor is %s on %d lines, and no server has that name", name, s.votes)
+		case u.blank && u.peers == 0:
+			b.Message = fmt.Sprintf("votedFor is %s on %d lines, and no server has that name", name, u.votes)
 			b.Help = "write null for no vote; if that server exists, add it to the voters in the header"
-		case s.peers == 0:
-			b.Message = fmt.Sprintf("server %s gets a vote, but is not one of the declared servers %s", name, l.declared())
+		case u.peers == 0:
+			b.Message = fmt.Sprintf("server %s gets a vote, but is not one of the declared servers %s", name, l.declaredNames())
 		default:
 			b.Message = fmt.Sprintf("server %s sends or receives %d messages, but is not one of the declared servers %s; server %s is declared, but no message names it",
-				name, s.peers, l.declared(), l.group.NameOf(l.unnamed()))
+				name, u.peers, l.declaredNames(), l.group.NameOf(l.neverAddressed()))
 		}
 		if b.Help == "" {
 			b.Help = "use the same name for a server in all keys; does one key count from 0 and another from 1?"
@@ -176,8 +177,8 @@ func (l *lines) reportUnknownNames() (flaws []*spec.Breach) {
 	return flaws
 }
 
-// declared lists the servers that a configuration names.
-func (l *lines) declared() string {
+// declaredNames lists the servers that a configuration names.
+func (l *lines) declaredNames() string {
 	var names []string
 	for id := range l.group.Servers() {
 		if id := spec.ID(id + 1); l.group.Configured(id) {

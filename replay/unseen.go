@@ -13,24 +13,24 @@ type Unseen struct {
 	// IsFixed says that the user cannot change what is recorded, as in a hunt. There is then no next step.
 	IsFixed bool
 
-	way      way
+	way      way // how the run was recorded
 	shown    evidence
 	keys     []string // that the states have, so that no advice asks for them
-	voters   string   // the flag that names them, or "" if they are known
-	hasCalls bool     // they are recorded beside this way
-	hasGaps  bool     // the trace is known not to be a whole run
+	voters   string   // the --voters flag to advise, or "" if the voters are known
+	hasCalls bool     // RPCs are recorded too
+	hasGaps  bool     // --whole-run must not be advised
 }
 
 // unseen returns the bugs for which the steps of the user's own recording lack a value, or each rule was left undecided at some step.
 // It returns nil for the log of a system that the user only operates.
-func unseen(coverage []Coverage, groups []*trial, viaRows bool) *Unseen {
+func unseen(coverage []Coverage, groups []*trial, hasRows bool) *Unseen {
 	var u *Unseen
 	for _, t := range groups {
 		if !t.isOwnRecording() {
 			continue
 		}
 		if u == nil {
-			u = &Unseen{way: t.way(viaRows), voters: t.votersFlag()}
+			u = &Unseen{way: t.way(hasRows), voters: t.votersFlag()}
 		}
 		u.shown |= t.evidence()
 		u.keys = append(u.keys, t.keysOfStates()...)
@@ -49,7 +49,7 @@ func unseen(coverage []Coverage, groups []*trial, viaRows bool) *Unseen {
 	return u
 }
 
-// IDs returns those of the bugs. It returns nil only for a nil Unseen.
+// IDs returns the ids of the bugs. It returns nil only for a nil Unseen.
 func (u *Unseen) IDs() []string {
 	if u == nil {
 		return nil
