@@ -14,7 +14,8 @@ import (
 )
 
 // The contents of two copies of an entry are equal, different or unknown. The machine tells the first two apart by a hash. This
-// file finds the third: it takes the hash away, so that nobody is accused, and asks, so that the run does not pass.
+// file finds the third, as when one server writes a command as an object and another as bytes. It takes the hash away, so that nobody is
+// accused, and puts a question into the report, so that the run does not pass.
 
 // contents is what a line shows of an entry besides its place.
 type contents struct {
@@ -25,7 +26,7 @@ type contents struct {
 	kind    gjson.Type // of the command; False stands for both truth values
 
 	isUncompared bool // the machine has not got its hash
-	hasOnlyKind  bool // it is from a state that release 90093004 has saved
+	hasOnlyKind  bool // only kind is set, since it comes from a checkpoint of release 90093004
 }
 
 // isBlank reports whether the entry asks nothing of the state machine.
@@ -56,8 +57,8 @@ const (
 	maxText   = 512
 )
 
-// firstCopyOf returns the first copy of an entry, or nil if this is it.
-func (g *group) firstCopyOf(e *spec.Entry, c *contents) *contents {
+// findOrAddCopy returns the first copy of an entry. If none is known, it remembers this one and returns nil. It may clear e.HasHash.
+func (g *group) findOrAddCopy(e *spec.Entry, c *contents) *contents {
 	for uint64(len(g.copies)) <= e.Index%maxCopies {
 		g.copies = append(g.copies, firstCopy{})
 	}
@@ -79,7 +80,7 @@ func (g *group) firstCopyOf(e *spec.Entry, c *contents) *contents {
 
 // compareCopy compares an entry with the first copy of it.
 func (r *stateReader) compareCopy(e *spec.Entry, c *contents) {
-	first := r.g.firstCopyOf(e, c)
+	first := r.g.findOrAddCopy(e, c)
 	if first == nil {
 		return
 	}
@@ -99,15 +100,15 @@ func (r *stateReader) compareCopy(e *spec.Entry, c *contents) {
 		one, other = first.text, c.text
 	}
 	switch {
-	case first.isBlank() && c.isBlank():
-	case first.hash == 0, c.hash == 0:
+	case first.isBlank() && c.isBlank(): // two ways to write a no-op
+	case first.hash == 0, c.hash == 0: // only one copy has a command
 		r.askAboutCopies(e, first, c, "the command is lost, unless only the recording leaves it out")
 	case first.kind != c.kind:
 		// A leader may hold a command as an object, and its followers as bytes.
 		r.askAboutCopies(e, first, c, "write a command in the same form on every server")
 	case differOnlyInZeros(gjson.Parse(one), gjson.Parse(other)):
 		r.askAboutCopies(e, first, c, "if an absent field means 0 or false, write it in the same way on every server")
-	default:
+	default: // they really differ: the hash stays, and the machine's finding can quote both
 		one, other = excerpts(one, other)
 		conventions.NoteCommands(&r.g.Recording, e.Index, one, other)
 		return
@@ -121,18 +122,19 @@ func (r *stateReader) compareCommitted() {
 	last := min(r.a.After.CommitIndex, list[0].Index+uint64(len(list))-1)
 	for index := max(r.s.CommitIndex, list[0].Index-1); index < last; index++ {
 		e := r.s.log.at(index + 1)
-		if e.Term != 0 {
+		if e.Term != 0 { // compareCopy has seen it
 			continue
 		}
-		if first := r.g.firstCopyOf(&e, &contents{unread: e.Hash}); first != nil && first.unread != e.Hash {
-			r.ask("copies", fmt.Sprintf("two committed copies of entry %d differ, and their terms could not be read; expected %s", r.written(e.Index), wantedEntry))
+		if first := r.g.findOrAddCopy(&e, &contents{unread: e.Hash}); first != nil && first.unread != e.Hash {
+			r.ask("copies", fmt.Sprintf("two committed copies of entry %d differ, and their terms could not be read; expected %s",
+				r.programIndex(e.Index), wantedEntry))
 		}
 	}
 }
 
 func (r *stateReader) askAboutCopies(e *spec.Entry, first, c *contents, advice string) {
 	one, other := excerpts(first.String(), c.String())
-	r.ask(advice, fmt.Sprintf("entry %d@%d has %s here, and %s in an earlier state; %s", r.written(e.Index), e.Term, other, one, advice))
+	r.ask(advice, fmt.Sprintf("entry %d@%d has %s here, and %s in an earlier state; %s", r.programIndex(e.Index), e.Term, other, one, advice))
 }
 
 // ask adds a question about the log that leaves the state usable. One of each kind is enough for a line.

@@ -10,7 +10,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A header counts wherever it comes from. One that was seen and cannot be applied prevents a pass.
+// This file reads the header, {"tracecheck":1,…}. It may stand anywhere in the input, and flags may take its place. A header that is
+// unreadable, or comes too late to be applied, prevents a pass.
 
 // hasHeader reports whether a line or the user's flags have declared a run.
 func (r *reader) hasHeader() bool { return r.in.Headers.Lines > 0 || header.IsInFlags(r.in.Groups) }
@@ -23,12 +24,12 @@ func (r *reader) header(rec *ingest.Record, a *spec.Action) (out adapters.Outcom
 	}
 	r.clock.mayBeJoined = r.seen[ofState]
 	before := r.declarations()
-	out = r.action(&ingest.Record{Data: []byte(text), Ref: rec.Ref}, a)
+	out = r.action(&ingest.Record{Data: []byte(text), Ref: rec.Ref}, a) // the reader of actions parses headers
 	if !slices.Equal(before, r.declarations()) {
 		out.Mistakes = append(out.Mistakes, lateHeader)
 	}
 	if r.hasOneClock() {
-		r.clock.tick = 1 // a shipper's date on the header must not hold back its file
+		r.clock.tick = 1 // the earliest time, or the merge would hold the file back until a date that a log shipper has added
 	}
 	return out, true
 }
@@ -49,14 +50,14 @@ var lateHeader = adapters.Mistake{
 	Text: "this header comes after the first state, so what it adds was not applied; write it first",
 }
 
-// declaration is what a header says about the states of a group, and what cannot change after the first of them. Other voters may be
-// those with which a later process was started.
+// declaration is the part of a header that cannot change after a group's first state. It leaves out who the voters are, since a later
+// process may be started with other ones.
 type declaration struct {
 	isWholeRun, hasVoters bool
 	profile               spec.Profile
 }
 
-// declarations returns those of the groups whose states have begun in this input.
+// declarations returns what the headers so far declare for each of the groups whose states have begun in this input.
 func (r *reader) declarations() (all []declaration) {
 	for _, g := range r.groups {
 		if g != nil && g.OfStates {

@@ -48,7 +48,7 @@ const (
 	numNumbers = keyServer
 )
 
-// vocabulary has the documented paths of each key, and the meanings under which the table of names knows its other spellings.
+// vocabulary has the documented paths of each key, and the meanings under which package names knows its other spellings.
 var vocabulary = [numKeys]struct {
 	paths  []string
 	others []names.Key
@@ -80,7 +80,7 @@ var vocabulary = [numKeys]struct {
 
 func (k key) String() string { return vocabulary[k].paths[0] }
 
-// keys is a set of them.
+// keys is a set of documented keys.
 type keys uint32
 
 func (k key) bit() keys { return 1 << k }
@@ -99,13 +99,13 @@ const (
 type rank uint8
 
 const (
-	mapped rank = iota + 1
-	documented
-	otherCase     // as in VotedFor or voted_for
-	otherSpelling // the table of names has it; each further meaning in [vocabulary] ranks one higher
+	mapped        rank = iota + 1 // the user's mapping says so
+	documented                    // as in votedFor
+	otherCase                     // as in VotedFor or voted_for
+	otherSpelling                 // as in currentTerm; each further meaning in [vocabulary] ranks one higher
 
 	inContext  = otherSpelling + 4 // likewise, but the rest of the line has decided it; see search.go
-	lastResort = inContext + 4
+	lastResort = inContext + 4     // "isLeader" in place of a role
 )
 
 // meaning is what a name says, whatever its line and its value.
@@ -113,12 +113,12 @@ type meaning struct {
 	path      string
 	key       key
 	rank      rank // 0 if it stands for no key
-	resembles keys // it differs from these in one letter
+	resembles keys // the keys from which the name differs in one letter
 	mayLabel  bool // its value may name an event
 	mayNest   bool // documented paths go on in its object
 }
 
-// meanings caches them by path, since a line that fits no template needs those of all its keys.
+// meanings caches each meaning by its path, since a line with a new layout looks up all its keys.
 var meanings struct {
 	sync.Map
 	count atomic.Int32
@@ -165,6 +165,7 @@ func newMeaning(path string) *meaning {
 	return m
 }
 
+// simplePaths has the documented paths in the form of [names.Simple], in which votedFor and voted_for are equal.
 var simplePaths = func() (all [numKeys][]string) {
 	for k, word := range vocabulary {
 		for _, path := range word.paths {

@@ -11,7 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A restart has a line of its own, or a label on the first state after it. That is the only label which means anything.
+// This file recognises restarts. A restart has a line of its own, {"restart":"a"}, or a label on the first state after it, such as
+// "event":"restart". All other labels of states are ignored.
 
 // wordsOfStarts are parts of the names that may stand for a restart. Looking up any other label would only cost time.
 var wordsOfStarts = []string{"start", "boot", "init", "load", "begin"}
@@ -30,21 +31,22 @@ func (r *stateReader) isMarkedAsRestart() bool {
 	return false
 }
 
+// namesRestart reports whether a label surely means a restart. It caches the answer.
 func (r *reader) namesRestart(label string) bool {
-	is, isKnown := r.restartLabels[label]
+	isRestart, isKnown := r.restartLabels[label]
 	if isKnown {
-		return is
+		return isRestart
 	}
 	lower := strings.ToLower(label)
 	if slices.ContainsFunc(wordsOfStarts, func(word string) bool { return strings.Contains(lower, word) }) {
 		e := names.EventOf(label)
-		is = e.Step == names.Restart && e.Certainty != names.Likely
+		isRestart = e.Step == names.Restart && e.Certainty != names.Likely
 	}
-	if len(r.restartLabels)%maxCached == 0 {
+	if len(r.restartLabels)%maxCached == 0 { // the cache is not made yet, or full
 		r.restartLabels = make(map[string]bool)
 	}
-	r.restartLabels[strings.Clone(label)] = is
-	return is
+	r.restartLabels[strings.Clone(label)] = isRestart
+	return isRestart
 }
 
 // askAboutRestart reports whether a line of no known shape seems to be a misspelt restart, and asks about it.

@@ -10,11 +10,12 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 )
 
-// A line without the basic keys may still be a state: a partial one, or one in a program's own nesting. Only such a line is
-// searched by the tables of package plain.
+// This file looks for a state in a line that lacks the basic keys (server, role, term, commitIndex and the log). It may be a partial
+// state, or one in a program's own nesting. Package plain has tables of the names that programs use, and its [plain.Spelling] of a line
+// says which path has which meaning.
 
-// deepest is how many objects may stand around a key of such a state.
-const deepest = 4
+// maxDepth is how many objects may stand around a key of such a state.
+const maxDepth = 4
 
 // search finds the keys of a line at any depth, and tells a state from a named event and from any other line of the program.
 func (p *parser) search(object gjson.Result) shape {
@@ -25,10 +26,10 @@ func (p *parser) search(object gjson.Result) shape {
 		if m.rank == documented || m.rank == otherCase {
 			return groupsKeys && (m.key == keyLog || m.key == keyServer) // as in "log":{"lastIndex":3}
 		}
-		return strings.Count(m.path, ".") < deepest
+		return strings.Count(m.path, ".") < maxDepth
 	})
 	for i, f := range p.leaves {
-		if f.rank == 0 || f.rank >= otherSpelling {
+		if f.rank == 0 || f.rank >= otherSpelling { // the name is not a documented one, so its context decides
 			p.leaves[i].meaning = f.asSpelt(s)
 		}
 	}
@@ -39,7 +40,7 @@ func (p *parser) search(object gjson.Result) shape {
 // asSpelt returns the meaning that a name has on its line, by the objects around it and the keys beside it.
 func (m meaning) asSpelt(s *plain.Spelling) *meaning {
 	m.rank = 0
-	if meant := names.Key(slices.Index(s.Paths[:], m.path)); meant < names.NumKeys {
+	if meant := names.Key(slices.Index(s.Paths[:], m.path)); meant < names.NumKeys { // the -1 of an unknown path wraps around
 		m.key, m.rank = keyFor(meant, inContext)
 		m.rank += rank(max(0, slices.Index(vocabulary[m.key].others, meant)))
 	}
@@ -49,6 +50,7 @@ func (m meaning) asSpelt(s *plain.Spelling) *meaning {
 	return &m
 }
 
+// classify returns the shape of a line whose keys have been located.
 func (p *parser) classify(s *plain.Spelling) shape {
 	const serverAndRole = 1<<keyServer | 1<<keyRole
 	hasOurNames := p.documented&serverAndRole == serverAndRole
@@ -56,7 +58,7 @@ func (p *parser) classify(s *plain.Spelling) shape {
 	showsServer := hasOurNames || p.has(keyServer) && hasVariables
 	mayBeState := showsServer && !s.IsOfKafka
 	switch {
-	case mayBeState && s.TitlePaths == nil:
+	case mayBeState && s.TitlePaths == nil: // no value names an event
 		p.isBare = hasOurNames && p.has(keyTerm)
 		return ofState
 	case mayBeState, s.IsOfRaft:

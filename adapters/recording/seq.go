@@ -59,21 +59,22 @@ func (r *stateReader) readSeq() (isOld bool) {
 	c.isOfEachServer = c.isOfEachServer || slices.ContainsFunc(r.g.servers, hasSame)
 	state, flags := r.hashOfValues(), spec.SparseSeq // with that flag, the replay accepts any higher number
 	switch {
-	case seq <= 1 && (len(*lines) == 0 || r.restarts):
+	case seq <= 1 && (len(*lines) == 0 || r.restarts): // the count begins, or begins anew
 		*lines = nil
 		c.steps++
 	case seq == lines.last()+1:
 		c.steps++
 	case seq > lines.last():
-		if c.jumps++; c.numbersLines() {
+		c.jumps++
+		if c.numbersLines() {
 			flags = r.skipLines()
 		}
 	case (*lines)[len(*lines)-1] == numberedLine{seq, state}: // reading the same state again does no harm
 		return false
 	case r.isEarlierLine(seq, state):
-		r.a.Seq = max(seq, 1)
+		r.a.Seq = max(seq, 1) // 0 would mean no number
 		return true
-	default:
+	default: // a new state under an old number
 		c.isOtherKind = true
 		return false
 	}
@@ -100,10 +101,11 @@ func (r *stateReader) isEarlierLine(seq, state uint64) bool {
 	return r.g.counting.numbersLines() && r.numbers[keyTerm] <= r.s.terms.highest
 }
 
+// hashOfValues returns a hash by which a repeated state is recognised. Of the log, only the length of its text counts.
 func (l *line) hashOfValues() uint64 {
 	hash := adapters.Hash(l.text(keyVote)) + uint64(len(l.text(keyLog)))<<8 + uint64(l.role)
 	for _, n := range l.numbers {
-		hash = hash*1099511628211 + n
+		hash = hash*1099511628211 + n // the prime of FNV
 	}
 	return hash
 }
@@ -116,7 +118,7 @@ func (g *group) countCall(text []byte, s *server, isRestart bool) (isOld bool) {
 	}
 	seq, err := strconv.ParseUint(valueOf(text, "seq"), 10, 64)
 	switch {
-	case err != nil:
+	case err != nil: // the line has no number
 	case isRestart && seq <= 1:
 		s.numbered = numbered{{seq: seq}}
 	case seq == s.numbered.last()+1:

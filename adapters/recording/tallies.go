@@ -12,32 +12,34 @@ import (
 )
 
 // This file compares a leader's matchIndex and a candidate's votesGranted with its step, and with the states of the other servers.
-// A contradiction is only a question, since a program may keep something else under these names.
+// These two keys are the tallies. A contradiction prevents a pass but is no violation, since a program may keep something else under
+// these names.
 
 const ofTallies keys = 1<<keyMatch | 1<<keyGranted
 
 func (r *stateReader) compareTallies() {
-	c := &r.a.After
-	r.s.longestLog = max(r.s.longestLog, c.LastIndex)
-	if r.has(keyMatch) && c.Role == spec.Leader {
+	now := &r.a.After
+	r.s.longestLog = max(r.s.longestLog, now.LastIndex)
+	if r.has(keyMatch) && now.Role == spec.Leader {
 		r.compareMatchIndex()
 	}
-	if r.has(keyGranted) && (c.Role == spec.Candidate || r.a.Kind == spec.BecomeLeader) {
+	if r.has(keyGranted) && (now.Role == spec.Candidate || r.a.Kind == spec.BecomeLeader) {
 		r.compareVotesGranted()
 	}
 }
 
 func (r *stateReader) compareMatchIndex() {
-	c := &r.a.After
-	var lacking spec.Set
+	now := &r.a.After
+	var lacking spec.Set // the followers whose matchIndex is below the commit index
 	for _, item := range r.byServer(keyMatch) {
 		number, err := strconv.ParseInt(item.value.String(), 10, 64) // protobuf's JSON quotes it
 		if err != nil || item.id == r.a.Server {
 			continue
 		}
 		shown := uint64(max(number, 0))
-		match := shown + c.CommitIndex - min(c.CommitIndex, r.numbers[keyCommit]) // as the paper counts
-		if match < c.CommitIndex || number < 0 {
+		shift := now.CommitIndex - min(now.CommitIndex, r.numbers[keyCommit]) // 1 if the program counts from 0
+		match := shown + shift
+		if match < now.CommitIndex || number < 0 {
 			lacking.Add(item.id)
 		}
 		// Where a log counts from 0, many programs still begin with a matchIndex of 0.
@@ -45,9 +47,9 @@ func (r *stateReader) compareMatchIndex() {
 			r.askAbout(keyMatch, fmt.Sprintf("less for %s, whose states have not shown entry %d", r.g.NameOf(item.id), shown))
 		}
 	}
-	commits := r.a.Kind == spec.Observe && c.CommitIndex > max(r.s.CommitIndex, c.SnapshotIndex)
-	countsOthers := r.g.Conventions.Holds(conventions.CommitQuorum) || r.g.Profile.CountsByFormerConfig && c.Config != r.g.Voters
-	if commits && !countsOthers && r.lacksMajority(func(id spec.ID) bool { return !lacking.Has(id) }) {
+	commits := r.a.Kind == spec.Observe && now.CommitIndex > max(r.s.CommitIndex, now.SnapshotIndex)
+	hasOtherQuorum := r.g.Conventions.Holds(conventions.CommitQuorum) || r.g.Profile.CountsByFormerConfig && now.Config != r.g.Voters
+	if commits && !hasOtherQuorum && r.lacksMajority(func(id spec.ID) bool { return !lacking.Has(id) }) {
 		r.askAbout(keyMatch, fmt.Sprintf("a majority at %d or more, since this step commits that entry", r.numbers[keyCommit]))
 	}
 }
@@ -89,10 +91,10 @@ func (r *stateReader) byServer(k key) (items []serverValue) {
 	for place, v := range tally.ForEach {
 		name := place.Str
 		switch {
-		case !tally.IsArray():
-		case k == keyGranted && !v.IsBool():
+		case !tally.IsArray(): // {"a":3,"b":2}
+		case k == keyGranted && !v.IsBool(): // ["a","b"]
 			name, v = v.String(), gjson.Result{Type: gjson.True}
-		case len(tally.Array()) == r.g.Servers():
+		case len(tally.Array()) == r.g.Servers(): // [3,2,0]
 			name = strconv.Itoa(len(items))
 		}
 		id := r.g.Find(r.renamed(name))
@@ -130,6 +132,7 @@ func (r *stateReader) lacksMajority(counts func(spec.ID) bool) bool {
 	return !r.g.hidesVoters && isShort(r.s.Config) && isShort(r.a.After.Config)
 }
 
+// askAbout puts the value of a key into the report, with what was expected instead.
 func (r *stateReader) askAbout(k key, want string) {
 	r.questions.WrongValue("", r.paths[k], r.text(k), want)
 }

@@ -22,7 +22,7 @@ func (p *parser) take(k key, v gjson.Result) {
 		p.null |= k.bit()
 	case k < numNumbers:
 		p.takeNumber(k, v)
-	case k <= keyStoredVote:
+	case k <= keyStoredVote: // the server, the group and the votes
 		p.takeName(k, v)
 	case k == keyLog && !v.IsArray():
 		p.reject(k, `a list of entries, such as [{"index":1,"term":1,"command":"x"}]`)
@@ -44,7 +44,7 @@ func (p *parser) takeRole(v gjson.Result) {
 
 func (p *parser) takeNumber(k key, v gjson.Result) {
 	switch {
-	case p.Uint(v, &p.numbers[k]):
+	case p.Uint(v, &p.numbers[k]): // the usual case; Uint has stored the number
 	case v.String() == "-1":
 		p.negative |= k.bit()
 	case isExactCount(&v):
