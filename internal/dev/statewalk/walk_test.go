@@ -73,6 +73,7 @@ func TestWalksConform(t *testing.T) {
 			t.Errorf("seed %d, line %d: %s: %s (%+v)", seed, f.Pos.Line, f.Rule.ID, f.Message, w.library)
 		} else if len(w.top) > 0 {
 			assert.Equal(t, replay.Conforms, r.Summary.Verdict, "seed %d", seed)
+			assert.Zero(t, r.Summary.SecondOpinion.Refused, "seed %d: States.tla finds no way back to the core's own steps", seed)
 		}
 	}
 	t.Log(taken)
