@@ -53,7 +53,7 @@ func (c *Checker) listDifferences(breaches []*spec.Breach) {
 		if b.Doubtful {
 			f.strength, f.Unless, f.Help = ifOnce, b.Alternative, ""
 		}
-		f.Open = f.strength < t.needed(f.Rule)
+		f.Open = f.strength < t.strengthForViolation(f.Rule)
 		t.count(f.Rule, f.strength)
 		c.list(f)
 	}

@@ -28,7 +28,7 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 		if t.group.OfStates {
 			t.blameHook(f, a)
 		}
-		f.Open = f.strength < t.needed(f.Rule)
+		f.Open = f.strength < t.strengthForViolation(f.Rule)
 		if f.Open && t.group.Complete && t.group.Apart { // the user has ruled out a missing line
 			f.Unless = cmp.Or(f.Unless, "the lines of the files happened in another order than their times say; let all servers write to one file")
 		}
@@ -78,7 +78,9 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 }
 
 // Stands reports whether a finding is a violation, by all lines so far.
-func (c *Checker) Stands(f *Finding) bool { return f.strength >= c.trials[f.Group].needed(f.Rule) }
+func (c *Checker) Stands(f *Finding) bool {
+	return f.strength >= c.trials[f.Group].strengthForViolation(f.Rule)
+}
 
 // Quality lists a finding about the trace itself. It returns nil if the finding
 // is folded into an earlier one of its rule, or beyond the limit.

@@ -110,7 +110,7 @@ func (c *Checker) refuse(t *trial, b *spec.Breach, accused strength) *Finding {
 		f.strength = ifOnce
 		f.Unless = "the line is allowed, as the built-in machine says; the two disagree, and either may be wrong"
 	}
-	f.Open = f.strength < t.needed(f.Rule)
+	f.Open = f.strength < t.strengthForViolation(f.Rule)
 	t.count(f.Rule, f.strength)
 	c.undecided = true
 	return c.list(f)

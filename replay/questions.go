@@ -38,7 +38,7 @@ func (s *Summary) answersQuestion(groups []*trial) bool {
 	d := decidedIn(s.allCoverage)
 	ofProtocol := d.showElection(groups) || d.showPartInElection() || d.showReplication()
 	beyondLog := d.about(ruletopic.Data|ruletopic.Acknowledgements|ruletopic.Reads) || s.Records()
-	ofOwnSpecification := slices.ContainsFunc(groups, (*trial).ofUser) // it asks questions of its own
+	ofOwnSpecification := slices.ContainsFunc(groups, (*trial).hasUserSpec) // it asks questions of its own
 	return ofProtocol || beyondLog || ofOwnSpecification
 }
 

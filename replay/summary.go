@@ -158,7 +158,7 @@ func (c *Checker) Finish() *Summary {
 	if len(live) > 0 || s.Account == nil || c.judged != nil { // otherwise no line is about a protocol
 		verified = c.cover(s, live, shows)
 	}
-	if slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() }) {
+	if slices.ContainsFunc(live, func(t *trial) bool { return !t.hasUserSpec() }) {
 		c.coverHoldings(s)
 		s.Unseen = unseen(s.Coverage, live, c.groups.Rows != nil)
 		s.coverTopics(live)
@@ -236,7 +236,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 		t.countCalls()
 	}
 	t.countSituations(s)
-	t.noteReading(s)
+	t.noteHowRead(s)
 	if c.groups.Rows == nil || !t.noteWholeRunOfRows(s) {
 		t.noteDeclarations(s)
 	}
@@ -314,7 +314,7 @@ func (c *Checker) settle(s *Summary) {
 	for _, f := range c.findings {
 		if f.strength != aboutTrace && f.strength != proven {
 			t := c.trials[f.Group]
-			open := f.strength < t.needed(f.Rule)
+			open := f.strength < t.strengthForViolation(f.Rule)
 			f.Withdrawn = open && !f.Open
 			f.Open, f.RestsOn = open, t.guessesUnder(f.Rule)
 			if open && f.RestsOn == nil {
@@ -327,7 +327,7 @@ func (c *Checker) settle(s *Summary) {
 				f.Missing = spec.Mark{}
 				f.Unless = f.RestsOn[0].Unless
 			}
-			t.nameReadings(f)
+			t.addLineGuesses(f)
 		}
 		if f.strength != aboutTrace && !f.Open {
 			violations++
@@ -339,8 +339,8 @@ func (c *Checker) settle(s *Summary) {
 	}
 }
 
-// ofUser reports whether the group is checked against a user's specification.
-func (t *trial) ofUser() bool {
+// hasUserSpec reports whether the group is checked against a user's specification.
+func (t *trial) hasUserSpec() bool {
 	_, is := t.first.Decided(own.Rules[0])
 	return is
 }
@@ -355,7 +355,7 @@ func judged(r *spec.Rule, live []*trial) bool {
 		return true
 	}
 	if r.Invariant() { // the invariants do not apply to a user's specification
-		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() })
+		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool { return !t.hasUserSpec() })
 	}
 	lines := slices.Contains(quality.Rules, r)
 	for _, t := range live {
@@ -380,7 +380,7 @@ func (c *Checker) Broken(each func(r *spec.Rule, certain, open uint64)) {
 			continue
 		}
 		for r, by := range t.broken {
-			needed := t.needed(r)
+			needed := t.strengthForViolation(r)
 			var sure, open uint64
 			for k, n := range by {
 				if strength(k) >= needed {

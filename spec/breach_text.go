@@ -130,7 +130,7 @@ func (m *Machine) Before(id ID) string {
 // logText formats the end of a log: "9@3", or "9", "5@2 or later" or "anywhere" if less is known.
 func (m *Machine) logText(l *Log) string {
 	switch {
-	case l.whole():
+	case l.isFullyKnown():
 		return m.TipText(l.Base)
 	case l.End == Any && l.Base.Index == 0:
 		return "anywhere"

@@ -26,11 +26,11 @@ func (m *Machine) checkRestsOnCommit(s *server, n uint64, rule *Rule) {
 	// The state machine and the snapshot may survive a restart that resets the commit index.
 	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
-	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.outlivedCommit(s, n):
+	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.mayHaveForgottenCommit(s, n):
 		m.decide(rule, Unknown)
 		m.checkCommitsSameEntry(s, n)
 	case m.mayBeCommitted(s, n) == Fails:
-		m.commitUnexplained(s, n, rule)
+		m.reportUnexplainedCommit(s, n, rule)
 	default:
 		m.checkCommitsAtLeast(s, n, rule)
 	}
@@ -110,7 +110,7 @@ func (m *Machine) checkAppliesKind(s *server, t Tip, e *Entry) {
 
 // checkInOrder checks that an entry is the next one to apply.
 func (m *Machine) checkInOrder(s *server, n uint64) {
-	if m.Group.Profile.AppliesCommandsOnly && m.skipsCommand(s, n-1, ApplyInOrder, "applies entry %d") {
+	if m.Group.Profile.AppliesCommandsOnly && m.checkSkippedCommand(s, n-1, ApplyInOrder, "applies entry %d") {
 		return
 	}
 	// After entry 7 comes 8. If only commands are shown, 9 is fine too: 8 may have been a no-op.
@@ -130,7 +130,7 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 // mayHaveLoadedSnapshot reports whether a leader's snapshot up to n would explain a state. Many programs leave their commit index as
 // it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
-	if c := &m.action.After; m.ofState && c.Has&HasSnapshot != 0 {
+	if c := &m.action.After; m.lineIsState && c.Has&HasSnapshot != 0 {
 		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun()) // unless lines are in order, the leader's commit may show later
 	}
 	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
@@ -141,7 +141,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	m.checkKeepsApplied(s, n, ApplyInOrder, "shows lastApplied")
 	switch {
 	case n <= s.commit.Lo.N: // it is known to be committed
-	case m.outlivedCommit(s, n):
+	case m.mayHaveForgottenCommit(s, n):
 		s.commitBeforeRestart = n
 		m.decide(ApplyCommitted, Unknown)
 	case m.mayHaveLoadedSnapshot(s, n):
@@ -153,9 +153,9 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By) // it may load a received snapshot at any time
 }
 
-// outlivedCommit reports whether a restart without a line may have left the commit index of s below n, where
+// mayHaveForgottenCommit reports whether a restart without a line may have left the commit index of s below n, where
 // its state machine or its snapshot ends. These may be on disk while the commit index is not.
-func (m *Machine) outlivedCommit(s *server, n uint64) bool {
+func (m *Machine) mayHaveForgottenCommit(s *server, n uint64) bool {
 	if m.action.Kind == Apply || n <= s.commit.Lo.N {
 		return false
 	}
@@ -193,7 +193,7 @@ func (m *Machine) replayClientReply(s *server, a *Action) {
 			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
 		}
 		if t.Run == 0 && !m.quiet { // this line is the first to show an entry of that term
-			t = m.saw(a.Index, a.Term)
+			t = m.recordEntry(a.Index, a.Term)
 		}
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})
 	}
@@ -213,7 +213,7 @@ func (m *Machine) checkRepliesBeforeCommit(s *server, index uint64) {
 // then its commit index may be stale.
 func (m *Machine) checkAfterOwnCommit(s *server, rule *Rule, what string) {
 	truth := Unknown
-	first := m.firstOwn(s)
+	first := m.firstIndexOfOwnTerm(s)
 	if s.leads() && s.term.exact() && first != 0 {
 		truth = m.mayBeCommitted(s, first)
 		if truth == Unknown && s.commitLeftOpen() && m.mayCount(s, first) == Fails {

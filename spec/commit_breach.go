@@ -13,7 +13,7 @@ func (m *Machine) reportUncountedCommit(s *server, n uint64) {
 	config := m.decidingConfig(s, s.holders)
 	rule := CommitQuorum
 	// In a recording of states, a follower that had an entry before the election acknowledges it without a new line.
-	needsNoNewState := m.Group.OfStates && n < m.firstOwn(s)
+	needsNoNewState := m.Group.OfStates && n < m.firstIndexOfOwnTerm(s)
 	majorityMayBeUnseen := s.anyAnswer && m.impliesMessages() || needsNoNewState
 	// If a majority has the entry, the fault must be its term: Figure 8 of the paper.
 	if config != nil && config.Quorum(held) || majorityMayBeUnseen {
@@ -49,8 +49,8 @@ func (m *Machine) becauseAnswered(b *Breach, s *server) {
 	}
 }
 
-// commitUnexplained reports a step that depends on a commit index that s cannot have.
-func (m *Machine) commitUnexplained(s *server, n uint64, rule *Rule) {
+// reportUnexplainedCommit reports a step that depends on a commit index that s cannot have.
+func (m *Machine) reportUnexplainedCommit(s *server, n uint64, rule *Rule) {
 	b := m.breaks(rule, s, Fails)
 	if b == nil {
 		return

@@ -51,7 +51,7 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
-	countedAgain := m.mayCountAgain(s) && n >= max(m.firstOwn(s), 1) // a count always ends at an entry of its own term
+	countedAgain := m.mayCountAgain(s) && n >= max(m.firstIndexOfOwnTerm(s), 1) // a count always ends at an entry of its own term
 	return n >= s.commitFall.floor || s.anyRequest || countedAgain
 }
 

@@ -1,7 +1,7 @@
 package spec
 
 // This file checks which entry a server commits, after commit.go has checked the index. A follower that hears "5 is committed" must
-// have the same entry 5 as the leader that said so (Raft §5.3). [Machine.noteCommitted] is the entry point.
+// have the same entry 5 as the leader that said so (Raft §5.3). [Machine.checkAndRecordCommit] is the entry point.
 
 // commitment is a commit index in a certain log and term. Many lines repeat it, but it becomes a fact only once.
 type commitment struct {
@@ -10,9 +10,9 @@ type commitment struct {
 	final       bool  // the application has received the entries
 }
 
-// noteCommitted checks the entry that s has committed at n, and records it as a fact. It does nothing if that entry is not known.
+// checkAndRecordCommit checks the entry that s has committed at n, and records it as a fact. It does nothing if that entry is not known.
 // quorum says whether a majority had the entry when s counted as leader. final means that the application has received it.
-func (m *Machine) noteCommitted(s *server, n uint64, quorum Truth, final bool) {
+func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final bool) {
 	// A final commitment includes the plain one.
 	now := commitment{n, s.knownTerm(), s.logs.lastShown().Base.Run, final || s.shownCommit.final && s.shownCommit.index == n}
 	if now == s.shownCommit {

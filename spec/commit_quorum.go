@@ -14,7 +14,7 @@ func (a *answers) holders(index uint64) (set Set) {
 
 // mayCount reports whether leader s may commit n. A majority must hold both n and an entry of the leader's term.
 func (m *Machine) mayCount(s *server, n uint64) Truth {
-	first := m.firstOwn(s)
+	first := m.firstIndexOfOwnTerm(s)
 	if l, one := s.logs.one(); one && l.End < first && s.logShownAt == m.ref {
 		return Fails // it has no entry of its own term yet
 	}
@@ -30,7 +30,7 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 
 // isQuorum reports whether the copies of some servers are enough for leader s to commit n.
 func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
-	if truth := m.inForce(s, func(c *Config) bool { return c.Quorum(held) }); truth != Fails {
+	if truth := m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(held) }); truth != Fails {
 		return truth
 	}
 	if c, until := m.formerVoters(s); c != nil && n <= until && c.Quorum(held) {
@@ -44,7 +44,7 @@ func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
 // entry must not come after the change.
 func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 	change := &s.lastConfigEntry
-	if !m.Group.Profile.CountsByFormerConfig || change.tip.Index < m.firstOwn(s) {
+	if !m.Group.Profile.CountsByFormerConfig || change.tip.Index < m.firstIndexOfOwnTerm(s) {
 		return nil, 0
 	}
 	term, isKnown := m.Lineage.Term(change.tip)
@@ -54,8 +54,8 @@ func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 	return m.Group.ConfigOf(change.before), change.tip.Index
 }
 
-// firstOwn is the index of the first entry of the current term of s; 0 if it is not known.
-func (m *Machine) firstOwn(s *server) uint64 {
+// firstIndexOfOwnTerm is the index of the first entry of the current term of s; 0 if it is not known.
+func (m *Machine) firstIndexOfOwnTerm(s *server) uint64 {
 	if r := m.Lineage.Run(m.Lineage.Find(s.term.Lo.N)); r.Rooted { // it is known where the entries of that term begin
 		return r.Low
 	}
@@ -69,7 +69,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 		return
 	}
 	if m.mayCountAgain(s) { // a new count may end as low as its first own entry
-		s.commitFall.floor = min(s.commitFall.floor, max(m.firstOwn(s), 1))
+		s.commitFall.floor = min(s.commitFall.floor, max(m.firstIndexOfOwnTerm(s), 1))
 	}
 	s.recordLeadership()
 	limit := Any
@@ -81,7 +81,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 		m.countBy(s, c, min(limit, m.lastOneBehind(s, c)))
 		return false
 	}
-	if s.anyAnswer || m.inForce(s, countBy) != Fails {
+	if s.anyAnswer || m.anyConfigInForce(s, countBy) != Fails {
 		s.allowCountedCommit(Any, m.by)
 		s.noteOthersHold(Any)
 	}
@@ -93,7 +93,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 // countBy is AdvanceCommitIndex for one configuration, capped at upTo. It finds the highest index of the leader's
 // term that a majority of each voter set holds.
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
-	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstOwn(s) {
+	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstIndexOfOwnTerm(s) {
 		s.allowCountedCommit(min(agreed.N, upTo), agreed.By)
 		s.noteOthersHold(s.agreedIn(c, s.id).N) // a commit beyond this needs the leader's own copy
 	}

@@ -54,7 +54,7 @@ func (m *Machine) committedAfter(s *server) (highest Bound) {
 		if o == nil || o.term.Lo.N <= s.term.Lo.N || m.leaderOf(o.term.Lo.N) == s.id {
 			continue
 		}
-		if first := m.firstOwn(o); first != 0 && o.commit.Lo.N >= first { // an entry of that later term is committed
+		if first := m.firstIndexOfOwnTerm(o); first != 0 && o.commit.Lo.N >= first { // an entry of that later term is committed
 			highest.raise(o.commit.Lo.N, o.commit.Lo.By)
 		}
 	}
@@ -131,7 +131,7 @@ func (m *Machine) checkReadsCommitted(s *server, index uint64) {
 	// The state machine may be ahead of the commit index after a restart.
 	outlived := index <= s.applied.Lo.N || // a line has shown it applied
 		s.committedBeforeRestart(index) ||
-		m.outlivedCommit(s, index) && !s.leads() // a restart without a line would have ended its leadership
+		m.mayHaveForgottenCommit(s, index) && !s.leads() // a restart without a line would have ended its leadership
 	b := m.breaks(readWithinCommit, s, m.mayBeCommitted(s, index).And(m.mayReach(s, index)).unless(outlived))
 	if b == nil {
 		return

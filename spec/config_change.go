@@ -19,7 +19,7 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	if changed {
 		isDirect := m.believes(ShowsConfig) && !m.mayHaveSkippedConfigs(s, c)
 		m.checkFollowsByStep(s, m.Group.ConfigOf(s.config()), m.Group.ConfigOf(c.Config), isDirect)
-		showsEachChange := !m.ofState || s.leads() // the state of a follower may skip some
+		showsEachChange := !m.lineIsState || s.leads() // the state of a follower may skip some
 		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
 			m.noteAssumption("joint-given-up")
 		}
@@ -123,10 +123,10 @@ func (m *Machine) mayHaveSkippedConfigs(s *server, c *State) bool {
 		s.anyRequest, m.electionsOnly(), // entries may have arrived without a line
 		s.configLags: // it may catch up with its log in one step
 		return true
-	case m.ofState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
+	case m.lineIsState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
 		return true
 	case m.Group.Profile.ConfigOnApply:
-		return m.ofState // otherwise each has a line when it is applied
+		return m.lineIsState // otherwise each has a line when it is applied
 	}
 	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
 }
@@ -163,10 +163,10 @@ func singleStep(old, next *Config) Truth {
 	return Is(a.Len()+b.Len()-2*a.Both(b) <= 1)
 }
 
-// inForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may
+// anyConfigInForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may
 // be missing and this line shows none, it also tests those shown anywhere since. It returns Holds if one passes, and
 // Unknown if the configuration is not known.
-func (m *Machine) inForce(s *server, passes func(*Config) bool) Truth {
+func (m *Machine) anyConfigInForce(s *server, passes func(*Config) bool) Truth {
 	for i, id := range s.configs {
 		if i == onLine && id == s.configs[beforeLine] { // the line has not changed it
 			break

@@ -85,7 +85,7 @@ func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
 // mayHold reports whether the log of s has the entry t. It ignores what s may have appended unseen as leader.
 func (m *Machine) mayHold(s *server, t Tip) Truth {
 	return s.logs.is(func(l *Log) Truth {
-		has := m.holds(&Log{Base: l.Base, End: l.End}, t)
+		has := m.hasPrefix(&Log{Base: l.Base, End: l.End}, t)
 		if l.mayEndBefore(t.Index) { // the log may end before t
 			return has.And(Unknown)
 		}

@@ -40,7 +40,7 @@ func (m *Machine) noteEntryKind(e *Entry) {
 	case !placed || !r.watched || e.Index <= r.told: // it cannot extend the known entries
 	case e.Kind != UnknownEntry && e.Index == r.told+1: // it comes right after them
 		r.told = e.Index
-	case m.ofState: // a state shows only the last entries, so the skipped ones become opaque
+	case m.lineIsState: // a state shows only the last entries, so the skipped ones become opaque
 		r.untold, r.told = e.Index-1, e.Index
 	case m.promisesChanges(): // a configuration among the skipped entries would have had a line
 		r.told = e.Index
@@ -71,7 +71,7 @@ func (m *Machine) checkConfigHasCause(s *server, c *State) {
 		return
 	}
 	l, one := s.logs.one()
-	logIsShown := c.Has&HasLastIndex != 0 && one && l.whole()
+	logIsShown := c.Has&HasLastIndex != 0 && one && l.isFullyKnown()
 	// The fast path, for nearly every line of etcd's raft: no entry is known, and the configuration stays.
 	isUnchanged := logIsShown && s.founding.config == c.Config && s.configSince.Ref != m.ref
 	knowsNoEntry := len(m.changes) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
@@ -123,7 +123,7 @@ func (m *Machine) possibleLogsHaveConfig(s *server, c ConfigID) Truth {
 func (m *Machine) checkDeferredConfig(s *server) {
 	by, config := s.unexplainedConfig, s.config()
 	l, one := s.logs.one()
-	if !one || !l.whole() {
+	if !one || !l.isFullyKnown() {
 		return
 	}
 	s.unexplainedConfig = Mark{}
@@ -176,7 +176,7 @@ func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEn
 		if e.tip.Index <= index {
 			return nil, true
 		}
-		isInLog := m.holds(&Log{Base: log, End: log.Index}, e.tip)
+		isInLog := m.hasPrefix(&Log{Base: log, End: log.Index}, e.tip)
 		if isInLog == Unknown {
 			return nil, false
 		}
@@ -217,7 +217,7 @@ func (m *Machine) baseConfigCovers(s *server, log Tip) bool {
 // baseConfigCoversUpTo is [Machine.baseConfigCovers] for the entries up to an index.
 func (m *Machine) baseConfigCoversUpTo(s *server, log Tip, index uint64) bool {
 	f := &s.founding
-	return f.config != 0 && f.tip.Index >= index && m.holds(&Log{Base: log, End: log.Index}, f.tip) == Holds
+	return f.config != 0 && f.tip.Index >= index && m.hasPrefix(&Log{Base: log, End: log.Index}, f.tip) == Holds
 }
 
 // cameWithSnapshot reports whether a snapshot has brought s the first configuration of another server.
@@ -263,7 +263,7 @@ func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
 func (m *Machine) checkKeepsKind(s *server, e *Entry, t Tip) {
 	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
 	isChange := func(c configEntry) bool { return c.tip == t }
-	stateMayOmitVoters := m.ofState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))
+	stateMayOmitVoters := m.lineIsState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))
 	if e.Kind == UnknownEntry || stateMayOmitVoters {
 		return
 	}

@@ -15,7 +15,7 @@ import "slices"
 func (m *Machine) checkConfigMovesForward(s *server, c ConfigID) uint64 {
 	logs := m.logsAfterPending(s)
 	l, one := logs.one()
-	if !one || !l.whole() || m.sameVoters(s.configWas, c) {
+	if !one || !l.isFullyKnown() || m.sameVoters(s.configWas, c) {
 		return 0
 	}
 	if s.configIndex == 0 && m.leavesBootstrapConfig(s, l.Base) {
@@ -98,7 +98,7 @@ func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
 		return
 	}
 	var changes []configEntry
-	truth := m.inForce(s, func(c *Config) bool {
+	truth := m.anyConfigInForce(s, func(c *Config) bool {
 		changes = m.unappliedChanges(s, log, c)
 		return len(changes) < 2
 	})

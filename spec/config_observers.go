@@ -33,7 +33,7 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
-	keepsShownConfig := !m.ofState && s.configAt != 0
+	keepsShownConfig := !m.lineIsState && s.configAt != 0
 	switch e := &m.electorate; {
 	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its own states show its voters
 	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change

@@ -60,7 +60,7 @@ func (m *Machine) checkCommitsBeforeApplying(s *server, c *State) {
 		// Put the previous voters back for the duration of the count.
 		s.configs[onLine] = s.configs[beforeLine]
 		wasCommitted := func(e *configEntry) bool { return e.tip.Index <= s.commit.Lo.N }
-		if e, _ := m.lastConfigAfter(s.logs.lastShown().Base, 0, wasCommitted); e != nil && m.ofState { // the step may have applied that first
+		if e, _ := m.lastConfigAfter(s.logs.lastShown().Base, 0, wasCommitted); e != nil && m.lineIsState { // the step may have applied that first
 			s.configs[onLine] = e.config
 		}
 		m.checkCommitsAtLeast(s, entry, nil)

@@ -12,7 +12,7 @@ import "slices"
 // checkWinsUnderFirstConfig checks that all servers which win without a configuration from a leader have the same one.
 func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 	l, one := s.logs.one()
-	isShown := one && l.whole() && m.Group.ConfigOf(s.config()) != nil
+	isShown := one && l.isFullyKnown() && m.Group.ConfigOf(s.config()) != nil
 	if !isShown || m.Group.Shows&ShowsSends == 0 || m.electorate.hasChanged() {
 		return
 	}
@@ -48,7 +48,7 @@ func (m *Machine) mayHaveConfigFromLeader(s *server, log Tip) bool {
 
 func (m *Machine) reportSecondBootstrap(s *server) {
 	first := m.Group.ConfigOf(m.firstConfig.config)
-	b := m.breaks(oneFirstConfig, s, m.inForce(s, func(c *Config) bool { return c == first }))
+	b := m.breaks(oneFirstConfig, s, m.anyConfigInForce(s, func(c *Config) bool { return c == first }))
 	if b == nil {
 		return
 	}

@@ -134,7 +134,7 @@ func (m *Machine) checkFinishesJoint(s *server, before *Config, change *configEn
 	m.Because(b, change.ref, change.by, sprintf("goes from configuration %s to %s", m.configText(before), m.configText(joint)))
 	b.Allowed = sprintf("going on to %s, and changing back from there", m.setText(incoming[0]))
 	// A variant of Raft makes every change wait for a commit in its leader's term. No step shows that it always does.
-	if first := m.firstOwn(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
+	if first := m.firstIndexOfOwnTerm(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
 		b.Doubt("in this Raft, a leader leaves a joint configuration only after a commit in its own term")
 		b.Help = "this is safe only if no leader ever leaves a joint configuration before a commit in its own term; if yours never does, use --skip M03"
 	}
@@ -169,7 +169,7 @@ func (m *Machine) checkLeavesJoint(s *server, before *Config, next ConfigID) {
 // rivalChange returns an entry with which an earlier leader has left the configuration of s for voters that need not overlap
 // the next ones. It returns nil if there is none, or if a commit may have ruled out that anybody wins with that entry.
 func (m *Machine) rivalChange(s *server, next *Config) *configEntry {
-	if first := m.firstOwn(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
+	if first := m.firstIndexOfOwnTerm(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
 		return nil
 	}
 	for i := range m.changes {

@@ -51,11 +51,10 @@
 //	lineage         the logs of all servers, stored as one tree ([Lineage])
 //	run             the entries of one term in that tree ([Run]); run 0 means that the term is unknown
 //	tip             an entry, which also stands for the log that ends with it ([Tip])
-//	whole log       a log that is known up to its last entry
 //	whole run       a trace that starts with an empty cluster and has a line for every step; unrelated to [Run]
 //	call            a line with an RPC and its reply, but no state ([Call])
 //	book            the output of a machine ([Book])
-//	the proof       the safety proof of formal/Core.tla
+//	the proof       the safety proof of formal/core/Core.tla
 //	story           the account of elections and incidents that package story writes
 //
 // # Kinds of traces
@@ -70,7 +69,7 @@
 //	m.Group.Recorded       Was the recorder written for tracecheck?
 //	m.isOwnTrace()         Is it Recorded, or are messages implied? Then the user chose its lines, unlike a production log's.
 //	m.Group.OfStates       Are some lines of the trace states that name no step?
-//	m.ofState              Is the current line a state, in a recording with one after each step (states.go)?
+//	m.lineIsState          Is the current line a state, in a recording with one after each step (states.go)?
 //
 // # Conventions
 //

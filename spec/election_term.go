@@ -12,7 +12,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		return
 	}
 	// Widen the range only now that it matters: a pending message may explain the higher term.
-	if term > s.term.Hi.N && m.announced() {
+	if term > s.term.Hi.N && m.roleChangesHaveLines() {
 		s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
 	} else if term > s.term.Hi.N {
 		m.allowLaterTerms(s)
@@ -29,7 +29,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		s.storedTermUnknown = true
 	}
 	if s.storedTermUnknown && term >= lo.N { // its first term after a restart is high enough
-		m.decide(RestartKeepsTerm, m.keptUnlessSeen(term < s.disk.crashedIn))
+		m.decide(RestartKeepsTerm, m.restartOutcome(term < s.disk.crashedIn))
 		m.checkKeepsAskedTerm(s, term)
 		m.noteEntriesLostWithTerm(s, term)
 	}
@@ -48,7 +48,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 			if m.action.Kind == BecomeLeader {
 				b.Message = sprintf("server %s became leader of term %d without an election; it was never a candidate of that term",
 					m.Name(s.id), term)
-			} else if m.ofState { // states show no messages
+			} else if m.lineIsState { // states show no messages
 				b.Message = sprintf("server %s entered term %d; it began no election, and could have learnt of no term above %d",
 					m.Name(s.id), term, hi.N)
 			}
@@ -80,7 +80,7 @@ func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 			what = "is"
 		}
 		b.Message = sprintf("server %s %s in term %d; it had been in term %d, and others have acted on that", m.Name(s.id), what, term, lo.N)
-		if m.ofState { // no state shows who has heard of the term
+		if m.lineIsState { // no state shows who has heard of the term
 			b.Message = sprintf("server %s %s in term %d; it had been in term %d, which a restart must keep", m.Name(s.id), what, term, lo.N)
 		}
 		m.because(b, lo.By, sprintf("term %d", lo.N))
@@ -149,7 +149,7 @@ func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 		return // it has done nothing since
 	}
 	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.
-	if !m.announced() {
+	if !m.roleChangesHaveLines() {
 		s.roles = everyRole &^ only(Leader)
 		s.role = UnknownRole
 	}
@@ -164,7 +164,7 @@ func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 func (m *Machine) setVotesIn(s *server, hadKnownTerm bool) {
 	term := s.term.Lo.N
 	s.vote = Votes{Any: !hadKnownTerm || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
-	if !m.announced() {
+	if !m.roleChangesHaveLines() {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}
 	for i := range s.voteRequests.of {

@@ -114,7 +114,7 @@ func (m *Machine) decideVoteKept(s *server, candidate ID, truth Truth) {
 		if rule == RestartKeepsVote {
 			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
 				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
-			if !m.ofState { // no state shows that a vote has arrived
+			if !m.lineIsState { // no state shows that a vote has arrived
 				b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
 			}
 			b.Help = "the server must store its vote before it answers (Raft Figure 2)"

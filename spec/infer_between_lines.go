@@ -177,7 +177,7 @@ func (m *Machine) allShown() bool {
 func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	after := &m.action.After
 	staysInTerm := after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N
-	if m.announced() || c.Has&HasTerm != 0 || staysInTerm {
+	if m.roleChangesHaveLines() || c.Has&HasTerm != 0 || staysInTerm {
 		return false
 	}
 	m.allowLaterTerms(s)

@@ -16,7 +16,7 @@ import (
 // which s started has no entry, and so the index 0.
 func (m *Machine) configHistory(s *server, l *Log) []configEntry {
 	lastEntryDecides := !m.Group.Profile.ConfigOnApply && !m.Group.Profile.UncheckedConfigs
-	logIsExact := l.whole() && !l.mayBeShorter()
+	logIsExact := l.isFullyKnown() && !l.mayBeShorter()
 	if !lastEntryDecides || !logIsExact {
 		return nil
 	}

@@ -13,7 +13,7 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 //   - highestCommit, which rises with each commit index that a line shows. A restart with a line moves it to formerCommit.
 //   - formerCommit, which stays until a shorter log has been reported. Lost lines clear both.
 //   - commitLacksTerm, which is set while highestCommit waits for a line with a term. A commit binds only the leaders of later terms.
-//   - shownCommit, the last commit that [Machine.noteCommitted] has recorded. This file does not record it again.
+//   - shownCommit, the last commit that [Machine.checkAndRecordCommit] has recorded. This file does not record it again.
 //   - commitFromVotes, the highest commit index that came with a vote. Up to there, a commit may be from a later term than the server's.
 
 // recallCommit restores the lower bound of the commit index of s, if the line goes below it and no unseen restart can explain that.
@@ -56,7 +56,7 @@ func (m *Machine) commitsAsLeader(s *server) bool {
 }
 
 // checkKeepsFormerCommit reports, as inconclusive, a log that lacks what s had committed before its last restart. That is legal only
-// if s had never stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] decides instead.
+// if s had never stored or acknowledged those entries. If each acknowledgement has a line, [Machine.checkLogsReadBack] decides instead.
 func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 	former, end := s.formerCommit, a.After.LastIndex
 	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0

@@ -114,7 +114,7 @@ func (m *Machine) hiddenNoOps() uint64 {
 // closeLeaderLog fixes the end of a former leader's log, unless it may have entries that no line of its own has shown. In the examples,
 // the server has won term 2 with a log that ended at 4@1.
 func (m *Machine) closeLeaderLog(l *Log) {
-	if !l.ledKnownTerm() || !l.whole() || m.hidesAppends() {
+	if !l.ledKnownTerm() || !l.isFullyKnown() || m.hidesAppends() {
 		return
 	}
 	ledTerm, lastTerm, noOps := l.Led, m.lastTerm(l), m.hiddenNoOps()
@@ -133,7 +133,7 @@ func (m *Machine) closeLeaderLog(l *Log) {
 		}
 	case m.knowsNoOps() && wonWithThisLog && ofTerm.End <= l.End+noOps:
 		// The log still ends at 4@1, elections append a no-op, and nobody has shown 6@2. So it ends with the no-op, 5@2.
-		*l = wholeLog(Tip{l.End + noOps, id})
+		*l = logEndingWith(Tip{l.End + noOps, id})
 	}
 }
 
@@ -169,7 +169,7 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 		term = e.Term
 	}
 	prev, logs := m.leaderLog(term, e.Index-1), m.logsAfterPending(s)
-	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.holds(l, prev) })); b != nil {
+	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.hasPrefix(l, prev) })); b != nil {
 		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
 			m.Name(s.id), m.written(e.Index), m.TipText(prev), term, m.hasAt(s, prev.Index))
 		if ofTerm := m.entriesOfTerm(term); ofTerm.Rooted && ofTerm.Leader != Nil {

@@ -228,7 +228,7 @@ func (m *Machine) noteRoleInTerm(s *server, a *Action) {
 	if s.campaignsOn(a) {
 		if l, ok := m.exactLog(s); ok {
 			s.candidacy = Message{Term: term, LogIndex: l.End, LogTerm: m.lastTerm(l)}
-			if m.ofState {
+			if m.lineIsState {
 				s.noteOfferedLog(offered{term, l.End, m.lastTerm(l), m.by})
 			}
 		}
@@ -283,9 +283,9 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 	}
 }
 
-// keptUnlessSeen returns the outcome for a restart that has kept all that is proven to be on its disk. If the server has lost
+// restartOutcome returns the outcome for a restart that has kept all that is proven to be on its disk. If the server has lost
 // something else, the outcome may be Unknown: it may have acknowledged that in a message without a line.
-func (m *Machine) keptUnlessSeen(hasLost bool) Truth {
+func (m *Machine) restartOutcome(hasLost bool) Truth {
 	if hasLost && m.impliesMessages() && m.action.Stored == nil {
 		return Unknown
 	}
@@ -313,7 +313,7 @@ func (s *server) campaignsOn(a *Action) bool {
 // exactLog returns the log of s if only one is possible.
 func (m *Machine) exactLog(s *server) (*Log, bool) {
 	l, one := s.logs.one()
-	if !one || !l.whole() {
+	if !one || !l.isFullyKnown() {
 		return nil, false
 	}
 	mayHaveGrown := l.mayBeLonger()                          // a leader appends without a line
@@ -339,7 +339,7 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 		l := &s.logs.of[i]
 		if l.End == Any {
 			match.upTo(a.neededIndex(), m.by)
-		} else if m.holds(l, m.leaderLog(term, l.End)) != Fails {
+		} else if m.hasPrefix(l, m.leaderLog(term, l.End)) != Fails {
 			match.upTo(l.End, m.by)
 		}
 	}

@@ -52,7 +52,7 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	}
 	// The entry is from an earlier term if an earlier leader has committed it, or if it precedes the first entry of this term.
 	earlier := m.earlierLeaderCommit(last)
-	if earlier.N == 0 && last.N >= m.firstOwn(s) {
+	if earlier.N == 0 && last.N >= m.firstIndexOfOwnTerm(s) {
 		return
 	}
 	b := m.broken(CommitCurrentTerm, s)
@@ -63,7 +63,7 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 		m.Name(s.id), last.term, m.written(last.N))
 	m.Because(b, earlier.By.Ref, earlier.By.server(), sprintf("commits %d as leader of term %d", m.written(earlier.N), earlier.term))
 	if earlier.N == 0 {
-		m.Because(b, m.entriesOfTerm(last.term).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.written(m.firstOwn(s)-1)))
+		m.Because(b, m.entriesOfTerm(last.term).Ref, s.id, sprintf("leads term %d with a log that ends at %d", last.term, m.written(m.firstIndexOfOwnTerm(s)-1)))
 	}
 	m.Because(b, last.By.Ref, s.id, sprintf("commits %d", m.written(last.N)))
 	b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", m.written(last.N), last.term)

@@ -36,7 +36,7 @@ func (m *Machine) promiseVotes(s *server) {
 		return
 	}
 	// Nobody has seen the win of an only voter, so a crash may take all of it. It must just not help another server to that term.
-	switch m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) {
+	switch m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) {
 	case Holds:
 		s.disk.wonAlone = Bound{s.term.Lo.N, m.by}
 		return
@@ -103,5 +103,5 @@ func (m *Machine) hasLost(s *server, q *quorum) bool {
 	if q.winner != Nil {
 		return s.term.Hi.N < q.term || s.term.is(q.term) && !s.vote.may(q.winner)
 	}
-	return s.logs.is(func(l *Log) Truth { return m.holds(l, q.entry) }) == Fails
+	return s.logs.is(func(l *Log) Truth { return m.hasPrefix(l, q.entry) }) == Fails
 }

@@ -82,7 +82,7 @@ func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
 			votes.Add(voter.id)
 		}
 	}
-	b := m.breaks(ElectionQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(votes) }))
+	b := m.breaks(ElectionQuorum, sender, m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(votes) }))
 	if b == nil {
 		return
 	}
@@ -130,7 +130,7 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 		countedIndex = n
 		m.addLogsThatReach(&holders, n)
 	}
-	b := m.breaks(CommitQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(holders) }))
+	b := m.breaks(CommitQuorum, sender, m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(holders) }))
 	if b == nil {
 		return
 	}

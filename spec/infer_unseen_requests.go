@@ -58,7 +58,7 @@ func (m *Machine) noteCaughtUp(s *server) {
 	if committedNewer && s.term.exact() && m.seesReceipts() {
 		s.anyRequest = false
 		s.anyAnswer = false
-		s.listOffers()
+		s.markOffersComplete()
 	}
 }
 

@@ -30,7 +30,7 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 	}
 
 	// Then what may have reached s since its last line.
-	if m.ofState {
+	if m.lineIsState {
 		m.prepareState(s, a)
 	}
 	m.followVoters(s, a)
@@ -141,7 +141,7 @@ func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 	if !one || !s.leads() || m.implies(ImpliedCommits) {
 		return
 	}
-	if endsInOwnTerm := l.whole() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {
+	if endsInOwnTerm := l.isFullyKnown() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {
 		return
 	}
 	l.Led = s.term.Lo.N // undo the limit of an earlier line

@@ -39,7 +39,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 	var tip Tip
 	for _, e := range v.Log {
 		before := tip
-		tip = r.extend(tip, e.Term)
+		tip = r.recordNextEntry(tip, e.Term)
 		r.watchRun(tip.Run, before)
 		r.noteEntryKind(&e)
 		if e.Kind == Configuration {
@@ -50,7 +50,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 		}
 	}
 	s.configRun, s.founding = tip.Run, founding{config: v.First, by: by}
-	s.logs.set(wholeLog(tip), by)
+	s.logs.set(logEndingWith(tip), by)
 	if v.Role == Leader {
 		r.knowLeader(s, v, by)
 	}
@@ -59,7 +59,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 	d.term = Bound{v.CurrentTerm, by}
 	d.votes[0] = ballot{v.CurrentTerm, v.VotedFor, by}
 	d.proof, d.proofTerm, d.proofBy = tip, v.CurrentTerm, by
-	d.logs.add(wholeLog(tip))
+	d.logs.add(logEndingWith(tip))
 }
 
 func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
@@ -78,9 +78,9 @@ func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
 // KnowSent makes the machine know the entries of a request, as the lines of their leader have shown them.
 func (m *Book) KnowSent(request *Action) {
 	r := m.Protocol.(*Machine)
-	t := r.saw(request.Message.LogIndex, request.Message.LogTerm)
+	t := r.recordEntry(request.Message.LogIndex, request.Message.LogTerm)
 	for _, e := range request.Entries {
-		t = r.extend(t, e.Term)
+		t = r.recordNextEntry(t, e.Term)
 	}
 }
 

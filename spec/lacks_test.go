@@ -20,7 +20,7 @@ func (m *Book) Lacks(id ID, truth *State) string {
 	switch {
 	case !s.term.has(truth.CurrentTerm):
 		return sprintf("term %d, not within %d and %d", truth.CurrentTerm, s.term.Lo.N, s.term.Hi.N)
-	case !later && !s.roles.has(truth.Role) && r.announced():
+	case !later && !s.roles.has(truth.Role) && r.roleChangesHaveLines():
 		return sprintf("role %s, not in %04b", truth.Role, s.roles)
 	case !later && !r.mayHaveVoted(s, truth.VotedFor):
 		return sprintf("vote for %s, not in %s", r.Name(truth.VotedFor), r.setText(s.vote.Of))
@@ -46,7 +46,7 @@ func (m *Book) Lacks(id ID, truth *State) string {
 func (m *Book) Sharp(id ID) (log, commit, term, vote bool) {
 	s := m.Protocol.(*Machine).server(id)
 	l, one := s.logs.one()
-	return one && l.whole(), !s.commit.open(), !s.term.open(), !s.vote.Any
+	return one && l.isFullyKnown(), !s.commit.open(), !s.term.open(), !s.vote.Any
 }
 
 func (r *Range) has(n uint64) bool { return r.Lo.N <= n && n <= r.Hi.N }

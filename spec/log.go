@@ -22,11 +22,11 @@ type Log struct {
 	Led uint64
 }
 
-// wholeLog is the log that ends with t.
-func wholeLog(t Tip) Log { return Log{Base: t, End: t.Index} }
+// logEndingWith is the log that ends with t.
+func logEndingWith(t Tip) Log { return Log{Base: t, End: t.Index} }
 
-// whole reports whether the entry at End is known, so that no unknown entries follow Base. See also [Log.exact].
-func (l *Log) whole() bool { return l.Base.Index == l.End && (l.Base.Run != 0 || l.End == 0) }
+// isFullyKnown reports whether the entry at End is known, so that no unknown entries follow Base. See also [Log.exact].
+func (l *Log) isFullyKnown() bool { return l.Base.Index == l.End && (l.Base.Run != 0 || l.End == 0) }
 
 // mayBeLonger reports whether the server may have appended entries after End as leader.
 func (l *Log) mayBeLonger() bool { return l.Led != 0 }
@@ -53,7 +53,7 @@ func (l *Log) setShortestEnd(index uint64) { l.Least = index + 1 }
 func (l *Log) ruleOutShorter() { l.Least = 0 }
 
 // exact reports whether all of l is known, and it ends at End for certain.
-func (l *Log) exact() bool { return l.whole() && !l.mayBeShorter() && !l.mayBeLonger() }
+func (l *Log) exact() bool { return l.isFullyKnown() && !l.mayBeShorter() && !l.mayBeLonger() }
 
 // noteReaches notes that l holds everything up to an index.
 func (l *Log) noteReaches(index uint64) {
@@ -154,8 +154,8 @@ func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 	return m.Lineage.HasTerm(l.Base, index, term)
 }
 
-// holds reports whether l has the entry t and everything before it.
-func (m *Machine) holds(l *Log, t Tip) Truth {
+// hasPrefix reports whether l has the entry t and everything before it.
+func (m *Machine) hasPrefix(l *Log, t Tip) Truth {
 	switch {
 	case t.Index == 0:
 		return Holds

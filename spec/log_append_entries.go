@@ -24,15 +24,15 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 	if !last.hasKnownTerm() {
 		last = m.leaderLog(r.Term, last.Index)
 		if !last.hasKnownTerm() && r.LastTerm != 0 {
-			last = m.saw(last.Index, r.LastTerm)
+			last = m.recordEntry(last.Index, r.LastTerm)
 		}
 	}
 	if r.Type == InstallSnapshotRequest {
 		if !last.hasKnownTerm() {
-			last = m.saw(last.Index, r.LogTerm)
+			last = m.recordEntry(last.Index, r.LogTerm)
 		}
-		if m.holds(l, last) != Holds { // otherwise it keeps its log
-			ls.add(wholeLog(last))
+		if m.hasPrefix(l, last) != Holds { // otherwise it keeps its log
+			ls.add(logEndingWith(last))
 		}
 		return
 	}
@@ -49,7 +49,7 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 	}
 
 	// The common case: l and the request end in the same term, so nothing conflicts, and l can only grow.
-	if l.whole() && l.Base.Run == last.Run {
+	if l.isFullyKnown() && l.Base.Run == last.Run {
 		if last.Index > l.End && inOneStep {
 			ls.add(Log{Base: last, End: last.Index})
 		} else if last.Index > l.End {
@@ -59,7 +59,7 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 	}
 
 	// Otherwise the result depends on whether l has the entries already.
-	switch m.holds(l, last) {
+	switch m.hasPrefix(l, last) {
 	case Holds:
 		return // a repeated or late request changes nothing
 	case Unknown:
@@ -80,7 +80,7 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 
 // addLeadersLog adds the logs of a follower that drops the conflicting entries of l, and takes the leader's up to last.
 func (m *Machine) addLeadersLog(ls *Logs, l *Log, r *request, last Tip, inOneStep bool) {
-	next := wholeLog(last)
+	next := logEndingWith(last)
 	if !inOneStep { // a line may show any step between
 		next.setShortestEnd(r.LogIndex)
 		if shared, ok := m.Lineage.Common(l.Base, last); ok { // matching entries after prevLogIndex stay too
@@ -95,7 +95,7 @@ func (m *Machine) addLeadersLog(ls *Logs, l *Log, r *request, last Tip, inOneSte
 
 // addPartialLog adds the log that results from a request whose entry terms are not all known.
 func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, inOneStep bool) {
-	prev := m.saw(r.LogIndex, r.LogTerm)
+	prev := m.recordEntry(r.LogIndex, r.LogTerm)
 	// If l already ends in the leader's term, it is a prefix of the leader's log. So the new log is known up to there, not
 	// only up to prev.
 	endsWithinRequest := l.Base.Index == l.End && l.End > prev.Index && l.End <= r.end()
@@ -128,8 +128,8 @@ func (m *Machine) logsAfterPending(s *server) Logs {
 	return all
 }
 
-// saw records in the lineage that the entry index@term exists, and returns it. Log Matching reports a contradiction.
-func (m *Machine) saw(index, term uint64) Tip {
+// recordEntry records in the lineage that the entry index@term exists, and returns it. Log Matching reports a contradiction.
+func (m *Machine) recordEntry(index, term uint64) Tip {
 	t, agrees := m.Lineage.Saw(index, term, m.ref)
 	if !agrees {
 		m.noteDivergence(m.by.server(), index, term, t)
@@ -137,8 +137,8 @@ func (m *Machine) saw(index, term uint64) Tip {
 	return t
 }
 
-// extend records in the lineage that an entry of a term follows t, and returns that entry. Log Matching reports a contradiction.
-func (m *Machine) extend(t Tip, term uint64) Tip {
+// recordNextEntry records in the lineage that an entry of a term follows t, and returns that entry. Log Matching reports a contradiction.
+func (m *Machine) recordNextEntry(t Tip, term uint64) Tip {
 	next, agrees := m.Lineage.Extend(t, term, m.ref)
 	if !agrees {
 		m.noteDivergence(m.by.server(), t.Index+1, term, t)

@@ -14,7 +14,7 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 	l := s.logs.lastShown()
 	var r *request
 	if rule == nil {
-		if s.leads() && l.whole() && index <= l.End { // a leader has removed or replaced entries
+		if s.leads() && l.isFullyKnown() && index <= l.End { // a leader has removed or replaced entries
 			m.noteLeaderCut(s, l.Base, index, term)
 			return cutAtIndex
 		}
@@ -45,7 +45,7 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 // checkLastTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
 // is wrong if an earlier line has shown the term of that entry.
 func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
-	hasLastTerm := func(l *Log) Truth { return Is(l.whole() && m.lastTerm(l) != 0) }
+	hasLastTerm := func(l *Log) Truth { return Is(l.isFullyKnown() && m.lastTerm(l) != 0) }
 	if index == 0 || m.quiet || s.logs.is(hasLastTerm) != Holds {
 		return
 	}
@@ -63,7 +63,7 @@ func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
 func (m *Machine) noteLeaderCut(s *server, old Tip, index, term uint64) {
 	now, ok := m.Lineage.At(old, index)
 	if term != 0 && (!ok || m.Lineage.HasTerm(old, index, term) != Holds) { // the entry at index was replaced
-		now = m.saw(index, term)
+		now = m.recordEntry(index, term)
 	}
 	m.AddFact(&Fact{Kind: LogMoved, Server: s.id, Term: s.term.Lo.N, OldTip: old, Tip: now})
 	m.endChecks("I02")
@@ -133,7 +133,7 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 	default:
 		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries",
 			name, s.role, had, last, s.term.Lo.N)
-		if m.ofState { // states do not show who has sent what
+		if m.lineIsState { // states do not show who has sent what
 			b.Message = sprintf("the log of server %s, %s, went from %s to %s; no leader of term %d has shown such entries",
 				name, s.role, had, last, s.term.Lo.N)
 		}
@@ -197,7 +197,7 @@ func (m *Machine) reportWrongEntry(s *server, index, term uint64, rule *Rule) {
 func (m *Machine) noteKeptConflict(s *server, index uint64) {
 	l, one := s.logs.one()
 	at, known := m.Lineage.At(l.Base, index)
-	if !one || !l.whole() || !known {
+	if !one || !l.isFullyKnown() || !known {
 		return
 	}
 	if s.disk.proof.Index >= index { // s has acknowledged the entry

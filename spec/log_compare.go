@@ -6,7 +6,7 @@ import "slices"
 // keeps those that fit. If none does, log_breach.go reports why.
 //
 // A line may show the end of a log, which goes to [Machine.claimLog], or one entry, which goes to [Machine.claimEntryTerm]. Both
-// use [Machine.keep] to drop the logs that do not fit. Throughout, term 0 means that the line does not show the term.
+// use [Machine.tryNarrowingLogs] to drop the logs that do not fit. Throughout, term 0 means that the line does not show the term.
 
 // claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
@@ -20,7 +20,7 @@ func (m *Machine) claimLog(s *server, c *State) {
 		m.checkLastTermZero(s, c.LastIndex, AppendNeedsRequest)
 	}
 	s.logShownAt = m.ref
-	isStateOfLeader := m.ofState && c.Role == Leader
+	isStateOfLeader := m.lineIsState && c.Role == Leader
 	switch { // all appends so far are visible now; decide which ones may follow without a line
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
 		s.allowAppendsIn(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
@@ -93,7 +93,7 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
 	knownPart := m.reportWrongLog(s, index, term, rule)
 	if term != 0 {
-		knownPart = m.saw(index, term)
+		knownPart = m.recordEntry(index, term)
 	}
 	if !knownPart.hasKnownTerm() {
 		knownPart = Tip{}
@@ -108,7 +108,7 @@ func (m *Machine) mayCutAsLeader(s *server, index uint64) bool {
 		return false
 	}
 	l := s.logs.lastShown()
-	isKnownLonger := s.logs.isBounded() && l.whole() && index < l.End
+	isKnownLonger := s.logs.isBounded() && l.isFullyKnown() && index < l.End
 	return isKnownLonger || !m.action.shows(HasLastIndex)
 }
 
@@ -121,11 +121,11 @@ func (m *Machine) tryLastRequest(s *server, index, term uint64) bool {
 	if s.logs.n != 2 || l.End >= index || l.mayBeLonger() {
 		return false
 	}
-	endsThere := next.End == index && next.whole()
+	endsThere := next.End == index && next.isFullyKnown()
 	if !endsThere || term != 0 && m.lastTerm(next) != term {
 		return false
 	}
-	*l = wholeLog(next.Base)
+	*l = logEndingWith(next.Base)
 	s.logs.n = 1
 	s.logs.by = m.by
 	m.allowLogsOnDisk(s)
@@ -135,7 +135,7 @@ func (m *Machine) tryLastRequest(s *server, index, term uint64) bool {
 // tryLogEnd narrows the logs of s to those that may end with index@term.
 func (m *Machine) tryLogEnd(s *server, index, term uint64) bool {
 	leads := s.leads()
-	return m.keep(s, func(l *Log) bool { return m.tryEndingAt(l, index, term, leads) })
+	return m.tryNarrowingLogs(s, func(l *Log) bool { return m.tryEndingAt(l, index, term, leads) })
 }
 
 // tryEndingAt narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
@@ -150,7 +150,7 @@ func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
 		// It may have appended entries as leader, but only this line can say in which term.
 		l.End = index
 		if term != 0 {
-			l.Base = m.saw(index, term)
+			l.Base = m.recordEntry(index, term)
 		}
 		return true
 	case grewAsLeader && (term == 0 || term == l.Led):
@@ -179,15 +179,15 @@ func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
 	}
 	has := m.hasEntry(l, index, term)
 	if has == Unknown {
-		l.Base = m.saw(index, term)
+		l.Base = m.recordEntry(index, term)
 	}
 	return has != Fails
 }
 
-// keep narrows the logs of s to those that fit. It tries the current ones first, then those that result from handling
+// tryNarrowingLogs narrows the logs of s to those that fit. It tries the current ones first, then those that result from handling
 // pending requests late. If none fits, it changes nothing and returns false.
-func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
-	if m.narrow(s, &s.logs, fit) {
+func (m *Machine) tryNarrowingLogs(s *server, fit func(*Log) bool) bool {
+	if m.tryNarrowingFrom(s, &s.logs, fit) {
 		return true
 	}
 	if m.showsDeposedLeader(s) { // handling the request would have ended its term
@@ -197,7 +197,7 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	afterPending := m.logsAfterPending(s)
 	lineShowsEnd := s.logShownAt == m.ref
 	end := s.logs.lastShown().End
-	return m.narrow(s, &afterPending, func(l *Log) bool {
+	return m.tryNarrowingFrom(s, &afterPending, func(l *Log) bool {
 		if !lineShowsEnd {
 			return fit(l)
 		}
@@ -205,8 +205,8 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	})
 }
 
-// narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
-func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
+// tryNarrowingFrom sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
+func (m *Machine) tryNarrowingFrom(s *server, from *Logs, fit func(*Log) bool) bool {
 	logs := from.all()
 	changed := from != &s.logs || from.any
 	// "Any log" is tried as one log with an unknown end, which fit can fill in.
@@ -276,8 +276,8 @@ func (m *Machine) noteGrowth(old, l *Log, oldIsCertain bool) {
 		return
 	}
 	// These are the first entries of its term, so the term's run begins right after the old log.
-	if oldIsCertain && old.whole() && old.Base.Run != l.Base.Run {
-		m.extend(old.Base, l.Led)
+	if oldIsCertain && old.isFullyKnown() && old.Base.Run != l.Base.Run {
+		m.recordNextEntry(old.Base, l.Led)
 	}
 	r := m.Lineage.Run(l.Base.Run)
 	if r.Low == 0 { // no entry of the term was known
@@ -293,7 +293,7 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 		has := m.hasEntry(l, index, term)
 		wentOnAppending := has == Unknown && l.Led == term && index > l.End // as leader, since its log was last shown
 		if wentOnAppending && m.lastTerm(l) == term {
-			l.Base = m.saw(index, term)
+			l.Base = m.recordEntry(index, term)
 			l.End = index
 			s.logs.by = m.by
 			has = Holds
@@ -310,10 +310,10 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 		truth = Unknown
 	}
 	// Drop the logs that cannot have the entry. A log that is unknown at that index learns it.
-	if !m.keep(s, func(l *Log) bool {
+	if !m.tryNarrowingLogs(s, func(l *Log) bool {
 		t := m.hasEntry(l, index, term)
 		if t == Unknown && index > l.Base.Index {
-			l.Base = m.saw(index, term)
+			l.Base = m.recordEntry(index, term)
 			l.End = max(l.End, index)
 		}
 		l.noteReaches(index)

@@ -77,9 +77,9 @@ func (m *Machine) showsDeposedLeader(s *server) bool {
 func (m *Machine) keepOwnLog(s *server) {
 	term := s.term.Lo.N
 	newest := m.leaderLog(term, m.entriesOfTerm(term).End)
-	m.narrow(s, &s.logs, func(l *Log) bool {
+	m.tryNarrowingFrom(s, &s.logs, func(l *Log) bool {
 		l.noteReaches(newest.Index)
-		return m.lastTerm(l) <= term && m.holds(l, newest) != Fails
+		return m.lastTerm(l) <= term && m.hasPrefix(l, newest) != Fails
 	})
 }
 

@@ -30,9 +30,9 @@ func (m *Machine) lastOfKind(log Tip, after uint64, kind EntryKind) *content {
 	return nil
 }
 
-// skipsCommand reports a breach of rule, and returns true, if the state machine of s must skip a known command to reach an index.
+// checkSkippedCommand reports a breach of rule, and returns true, if the state machine of s must skip a known command to reach an index.
 // what describes the current step for the message. It is a format, in which %d stands for the step's own index.
-func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string) bool {
+func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what string) bool {
 	mayLoadSnapshotUnseen := m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 // which skips commands legally
 	if index <= s.applied.Hi.N || mayLoadSnapshotUnseen {
 		return false

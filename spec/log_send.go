@@ -119,18 +119,18 @@ func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
 // of term 3, up to entry 7.
 func (m *Machine) checkHasAcknowledgedLog(s *server, msg *Message) {
 	acked := m.leaderLog(msg.Term, msg.Match)
-	if l, one := s.logs.one(); one && m.holds(l, acked) == Holds {
+	if l, one := s.logs.one(); one && m.hasPrefix(l, acked) == Holds {
 		l.noteReaches(acked.Index)
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
-	if l, one := s.logs.one(); one && m.holds(l, acked) == Unknown { // the request may still reveal a mismatch
+	if l, one := s.logs.one(); one && m.hasPrefix(l, acked) == Unknown { // the request may still reveal a mismatch
 		m.checkAcceptsAfterPrev(s, msg)
 	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
-	if m.keep(s, func(l *Log) bool {
-		hasAcked := m.holds(l, acked)
+	if m.tryNarrowingLogs(s, func(l *Log) bool {
+		hasAcked := m.hasPrefix(l, acked)
 		if hasAcked == Unknown {
 			truth = Unknown
 			if acked.hasKnownTerm() {

@@ -88,14 +88,14 @@ func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
 	l, one := s.logs.one()
 	end := l.Base
 	ledTerm := l.Led
-	appendsAtEnd := one && l.whole() && a.Entries[0].Index == l.End+1
+	appendsAtEnd := one && l.isFullyKnown() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
 		m.checkLogEnd(s, last.Index, last.Term, nil)
 	}
 	if m.isFaulty() && appendsAtEnd { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
-			end = m.extend(end, a.Entries[i].Term)
+			end = m.recordNextEntry(end, a.Entries[i].Term)
 		}
 		s.logs.set(Log{Base: end, End: end.Index, Led: ledTerm}, m.by)
 	}
@@ -118,7 +118,7 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 	// program may write its first entries in it.
 	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
 	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
-	if needsLaterTerm && !m.announced() && !showsLowerTerm { // it may have entered that term without a line
+	if needsLaterTerm && !m.roleChangesHaveLines() && !showsLowerTerm { // it may have entered that term without a line
 		m.allowLaterTerms(s)
 	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))

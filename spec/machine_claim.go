@@ -7,7 +7,7 @@ package spec
 // because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasTerm != 0 && !s.isKnownInTerm(c.CurrentTerm) {
-		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
+		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.roleChangesHaveLines() { // its Timeout needs no line of its own
 			m.allowCampaign(s)
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
@@ -54,7 +54,7 @@ func (m *Machine) claim(s *server, c *State) {
 	if newSnapshot && !m.mayHaveLoadedSnapshot(s, c.SnapshotIndex) {
 		m.checkCoversCommitted(s, c.SnapshotIndex)
 	}
-	if appliesConfig && !m.ofState { // for a state, see [Machine.checkUsesConfigOfLog]
+	if appliesConfig && !m.lineIsState { // for a state, see [Machine.checkUsesConfigOfLog]
 		m.checkConfigApplied(s, s.config())
 	}
 	if c.Has&HasApplied != 0 {

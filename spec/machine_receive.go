@@ -34,7 +34,7 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 	}
 	if msg.updatesTerm() {
 		m.begun = max(m.begun, msg.Term)
-		if !m.announced() || a.After.Has != 0 { // this line may already show the effect
+		if !m.roleChangesHaveLines() || a.After.Has != 0 { // this line may already show the effect
 			s.term.upTo(msg.Term, m.by)
 		}
 	}
@@ -241,7 +241,7 @@ func (m *Machine) queueRequest(s *server, msg *Message) {
 	for i := range of {
 		r := &of[i]
 		canCompare := s.logs.hasOne() && (!r.vague || r.Type == InstallSnapshotRequest)
-		if r.Term < s.term.Lo.N || canCompare && m.holds(s.logs.lastShown(), r.log) == Holds {
+		if r.Term < s.term.Lo.N || canCompare && m.hasPrefix(s.logs.lastShown(), r.log) == Holds {
 			continue
 		}
 		of[n] = *r

@@ -85,7 +85,7 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 	case msg.Term > s.term.Lo.N && m.action.After.Has&HasTerm != 0: // this very line shows its term
 		m.reportWrongTerm(s, msg.Term, rule)
 		return false
-	case msg.Type == RequestVoteRequest && !m.announced(): // the line that names its election may come later
+	case msg.Type == RequestVoteRequest && !m.roleChangesHaveLines(): // the line that names its election may come later
 		s.term.upTo(msg.Term, m.by)
 	}
 	m.claimTerm(s, msg.Term, rule)
@@ -97,7 +97,7 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 func (m *Machine) needsPendingRequest(s *server, index, term uint64) bool {
 	l := s.logs.lastShown()
 	needsLeader := term > m.Group.Profile.BootstrapTerm
-	logIsKnown := s.logs.isBounded() && l.whole()
+	logIsKnown := s.logs.isBounded() && l.isFullyKnown()
 	return needsLeader && logIsKnown && m.hasEntry(l, index, term) == Fails
 }
 

@@ -32,20 +32,20 @@ func (m *Machine) crash(s *server, c *State, isCertain bool) {
 	if isCertain {
 		s.anyRequest = false
 		s.anyAnswer = false
-		s.listOffers()
+		s.markOffersComplete()
 		if !m.deliversOnSend() { // otherwise its messages may still arrive
 			s.forgetMessages()
 		}
 	}
 
 	// The log that it reads back.
-	s.logs = m.logsOnDisk(s, c)
+	s.logs = m.checkLogsReadBack(s, c)
 	if m.mayBootstrap(s.term.Lo.N) {
 		s.allowAppendsIn(m.Group.Profile.BootstrapTerm)
 	}
-	m.readBack(s)
+	m.narrowDiskLogs(s)
 	l, one := s.logs.one()
-	logIsKnown := one && l.whole()
+	logIsKnown := one && l.isFullyKnown()
 	logIsUnchanged := logIsKnown && logsBefore.hasOne() && logsBefore.lastShown().Base == l.Base
 	if logIsUnchanged && !m.Group.Profile.ConfigOnApply { // then so is its configuration
 		s.configs = configs
@@ -61,7 +61,7 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 	s.logs = m.logsAfterPending(s) // every log it may have had, shown or not
 	m.ruleOutAppends(s, c)
 	s.forgetEndIfLed(0) // in any term
-	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
+	// checkLogsReadBack needs a list of logs, so "any log" becomes one log with an unknown end.
 	unknownEnd := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
 	if s.logs.any || d.logs.any {
 		d.logs = unknownEnd
@@ -142,14 +142,14 @@ func (m *Machine) limitCommitAfterRestart(s *server, c *State, isNew bool) {
 	}
 }
 
-// readBack narrows s.disk.logs after a restart, to the logs that s may have now and the fully known ones that it had before. The
+// narrowDiskLogs narrows s.disk.logs after a restart, to the logs that s may have now and the fully known ones that it had before. The
 // latter stay because a process reads back writes that were never flushed, so a later loss of power may still undo a truncation.
-func (m *Machine) readBack(s *server) {
+func (m *Machine) narrowDiskLogs(s *server) {
 	d := &s.disk
 	kept := 0
 	for i, l := range d.logs.all() {
-		if l.whole() {
-			d.logs.of[kept], d.since[kept] = wholeLog(l.Base), d.since[i]
+		if l.isFullyKnown() {
+			d.logs.of[kept], d.since[kept] = logEndingWith(l.Base), d.since[i]
 			kept++
 		}
 	}
@@ -240,9 +240,9 @@ func (s *server) forgetMessages() {
 	s.laterAnswers.reset(0)
 }
 
-// logsOnDisk returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
+// checkLogsReadBack returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
 // log shares with the acknowledged one. If none fits c, the state after the restart, it reports a breach.
-func (m *Machine) logsOnDisk(s *server, c *State) (possible Logs) {
+func (m *Machine) checkLogsReadBack(s *server, c *State) (possible Logs) {
 	d := &s.disk
 	lineShowsEnd := m.by.kind() == Restart && c.Has&HasLastIndex != 0
 	// Only a later leader can replace what s has acknowledged, and s would be in that leader's term.
@@ -255,7 +255,7 @@ func (m *Machine) logsOnDisk(s *server, c *State) (possible Logs) {
 		o := &d.logs.of[k]
 		least := d.proof
 		mustHaveAcked := cannotBeReplaced && o.End == Any
-		if d.proof.Index > 0 && m.holds(o, d.proof) != Holds && !mustHaveAcked {
+		if d.proof.Index > 0 && m.hasPrefix(o, d.proof) != Holds && !mustHaveAcked {
 			common, ok := m.Lineage.Common(o.Base, d.proof)
 			least = common
 			if !ok || o.End == Any && o.Base.Index < d.proof.Index {
@@ -272,7 +272,7 @@ func (m *Machine) logsOnDisk(s *server, c *State) (possible Logs) {
 		case c.LastIndex < least.Index || c.LastIndex > o.End: // too short or too long to come from o
 		case c.LastIndex <= o.Base.Index:
 			if at, ok := m.Lineage.At(o.Base, c.LastIndex); ok {
-				possible.add(wholeLog(at))
+				possible.add(logEndingWith(at))
 				continue
 			}
 			fallthrough
@@ -283,8 +283,8 @@ func (m *Machine) logsOnDisk(s *server, c *State) (possible Logs) {
 	possible.by = m.by
 	if possible.n > 0 || possible.any {
 		had, one := s.logs.one()
-		isShorter := one && had.whole() && c.LastIndex < had.End
-		truth := m.keptUnlessSeen(isShorter)
+		isShorter := one && had.isFullyKnown() && c.LastIndex < had.End
+		truth := m.restartOutcome(isShorter)
 		mayOweEntries := d.proof.Index > 0 || truth == Unknown
 		if lineShowsEnd && mayOweEntries {
 			m.decide(RestartKeepsLog, truth)

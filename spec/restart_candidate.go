@@ -50,7 +50,7 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 	term := s.knownTerm()
 	l, one := s.logs.one()
 	crashedInTerm := s.disk.crashedIn >= term
-	logIsKnown := one && l.whole()
+	logIsKnown := one && l.isFullyKnown()
 	if !crashedInTerm || !logIsKnown || s.anyAnswer { // votes without a line may replace those that are void
 		return
 	}
@@ -67,7 +67,7 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 			voidVote = o
 		}
 	}
-	truth := m.inForce(s, func(c *Config) bool { return voidVote == nil || c.Quorum(validVotes) })
+	truth := m.anyConfigInForce(s, func(c *Config) bool { return voidVote == nil || c.Quorum(validVotes) })
 	if b := m.breaks(winnerHasOfferedLog, s, truth); b != nil {
 		lost := m.position(voidVote.lastIndex, voidVote.lastTerm)
 		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
@@ -109,7 +109,7 @@ func (m *Machine) checkWinsOnce(s *server) {
 // noteEarlyRequest records that a request for votes has arrived, although its sender s may not have stored the term.
 func (m *Machine) noteEarlyRequest(s *server, term uint64) {
 	s.disk.asked.raise(term, m.by)
-	if m.mayHaveLost(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
+	if m.canJudgeLoss(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
 		m.checkKeepsAskedTerm(s, s.term.Lo.N)
 	}
 }

@@ -126,7 +126,7 @@ func (m *Machine) noteDurableLog(s *server, t Tip, term uint64) {
 	n := 0
 	for i := range d.logs.all() {
 		l := d.logs.of[i]
-		if d.since[i] <= term && m.holds(&l, t) == Fails {
+		if d.since[i] <= term && m.hasPrefix(&l, t) == Fails {
 			continue // it had replaced that log by then
 		}
 		d.logs.of[n] = l
@@ -155,7 +155,7 @@ next:
 			sameRun := o.Base.Run == l.Base.Run && o.Base.hasKnownTerm()
 			extends := o.End <= l.End && o.Base == l.Base
 			if !extends && o.End <= l.End && o.End == o.Base.Index {
-				extends = sameRun || m.holds(&l, o.Base) == Holds
+				extends = sameRun || m.hasPrefix(&l, o.Base) == Holds
 			}
 			if extends {
 				*o = l
@@ -174,7 +174,7 @@ next:
 func (m *Machine) noteStored(s *server, a *Action) {
 	c := &a.After
 	if a.Flags&HandsOut != 0 && s.commit.exact() {
-		m.noteCommitted(s, s.commit.Lo.N, Unknown, true) // final, since the application has it
+		m.checkAndRecordCommit(s, s.commit.Lo.N, Unknown, true) // final, since the application has it
 	}
 	candidate, voteIsKnown := s.vote.one()
 	if a.Flags&Persisting != 0 && voteIsKnown && s.term.exact() {
@@ -199,7 +199,7 @@ func (m *Machine) noteStored(s *server, a *Action) {
 	}
 	// This line shows the whole log as durable, so no earlier log can come back after a crash.
 	l, one := s.logs.one()
-	showsWholeLog := one && c.Has&HasLastIndex != 0 && l.whole()
+	showsWholeLog := one && c.Has&HasLastIndex != 0 && l.isFullyKnown()
 	if showsWholeLog && l.End > 0 {
 		d.proof = l.Base
 		d.proofTerm = s.term.Lo.N

@@ -5,9 +5,9 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // This file checks that a win or a commit does not depend on a vote or an entry that a restart has lost. A server may answer,
 // crash, and come back without it while the answer is still under way. That harms nobody, unless the majority needs this answer.
 
-// mayHaveLost reports whether a loss by s can be judged: s has restarted in a term or a later one, and all that it has received
+// canJudgeLoss reports whether a loss by s can be judged: s has restarted in a term or a later one, and all that it has received
 // since is known. Otherwise an unseen message may have given it the vote or the entry again.
-func (m *Machine) mayHaveLost(s *server, term uint64) bool {
+func (m *Machine) canJudgeLoss(s *server, term uint64) bool {
 	// Each answer must come after the earlier lines of its sender. That holds if sends have lines, or in a single file.
 	showsSends := m.Group.Shows&ShowsSends != 0 && m.action.Flags&Unplaced == 0
 	inOrder := showsSends || m.isOrderedRun()
@@ -18,7 +18,7 @@ func (m *Machine) mayHaveLost(s *server, term uint64) bool {
 
 // checkCountedCopies checks the copies with which leader s commits n. If the commit needs its own, that must be on its disk.
 func (m *Machine) checkCountedCopies(s *server, n uint64) {
-	term, index := s.term.Lo.N, max(n, m.firstOwn(s)) // only entries of its own term are counted (Raft §5.4.2)
+	term, index := s.term.Lo.N, max(n, m.firstIndexOfOwnTerm(s)) // only entries of its own term are counted (Raft §5.4.2)
 	entry := m.leaderLog(term, index)
 	if !entry.hasKnownTerm() || !s.term.exact() {
 		return
@@ -61,7 +61,7 @@ func (m *Machine) checkCountedCopies(s *server, n uint64) {
 		o := m.server(ID(id))
 		l, one := o.logs.one()
 		endIsUnshown := one && l.mayBeShorter() && len(o.leaderRequests.of) == 0
-		if endIsUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
+		if endIsUnshown && m.canJudgeLoss(o, term) && isNeeded(o.id) {
 			l.noteReaches(entry.Index)
 		}
 	}
@@ -110,7 +110,7 @@ func (m *Machine) checkEarlierCount(s *server, n uint64) {
 			q.members.Add(o.id)
 		}
 	}
-	b := m.breaks(CommitQuorum, s, m.inForce(s, func(c *Config) bool { return c.Quorum(q.members) }))
+	b := m.breaks(CommitQuorum, s, m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(q.members) }))
 	if b == nil {
 		m.rememberQuorum(q)
 		return
@@ -124,8 +124,8 @@ func (m *Machine) checkEarlierCount(s *server, n uint64) {
 
 // lostCopy reports whether s has restarted without the entry t, and cannot have got it again.
 func (m *Machine) lostCopy(s *server, term uint64, t Tip) bool {
-	has := func(l *Log) Truth { return m.holds(l, t) }
-	if !m.mayHaveLost(s, term) || s.logs.is(has) != Fails {
+	has := func(l *Log) Truth { return m.hasPrefix(l, t) }
+	if !m.canJudgeLoss(s, term) || s.logs.is(has) != Fails {
 		return false
 	}
 	afterPending := m.logsAfterPending(s)
@@ -155,7 +155,7 @@ func (m *Machine) checkCountedVotes(s *server) {
 	}
 	term := s.term.Lo.N
 	kept, lost := m.keptVotes(s)
-	if lost == nil || m.inForce(s, func(c *Config) bool { return c.Quorum(kept) }) != Fails {
+	if lost == nil || m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(kept) }) != Fails {
 		return
 	}
 	rule := RestartKeepsVote
@@ -194,10 +194,10 @@ func (m *Machine) keptVotes(s *server) (kept Set, lost *server) {
 func (m *Machine) lostVote(s *server, term uint64, candidate ID) bool {
 	other, isProven := s.disk.vote(term)
 	if gaveItAway := isProven && other.candidate != candidate && other.by.Ref > s.startedAt; gaveItAway { // whatever its term is by now
-		return m.mayHaveLost(s, term)
+		return m.canJudgeLoss(s, term)
 	}
 	askedAgain := s.askedUnseen(term) || s.voteRequests.last(RequestVoteRequest, candidate, term) != nil
-	if !m.mayHaveLost(s, term) || askedAgain || s.storedTermUnknown {
+	if !m.canJudgeLoss(s, term) || askedAgain || s.storedTermUnknown {
 		return false
 	}
 	return s.term.Hi.N < term || s.term.Lo.N == term && !s.vote.may(candidate)

@@ -205,7 +205,7 @@ func (m *Machine) State(id ID) (c State) {
 	if l := s.logs.lastShown(); s.logs.isBounded() && l.End != Any {
 		c.LastIndex = l.End
 		c.LastTerm = m.lastTerm(l)
-		c.Has |= HasLastIndex | HasLastTerm.when(l.whole())
+		c.Has |= HasLastIndex | HasLastTerm.when(l.isFullyKnown())
 	}
 	return c
 }

@@ -42,7 +42,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
 	if a.Index <= s.applied.Hi.N || m.Group.Profile.AppliesCommandsOnly {
 		m.checkRestsOnCommit(s, a.Index, SnapshotCommitted)
-		m.skipsCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
+		m.checkSkippedCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
 	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
 		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d",
 			m.Name(s.id), m.written(a.Index), m.written(s.applied.Hi.N))
@@ -96,11 +96,11 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	m.checkInstallsWhole(s, r, a, index)
 
 	// The guards are done. Now the snapshot takes effect.
-	t := m.saw(index, term)
+	t := m.recordEntry(index, term)
 	if !t.hasKnownTerm() && r.Type != NoMessage { // the sender's log may give the term
 		t = m.leaderLog(r.Term, index)
 	}
-	m.restore(s, t)
+	m.installIntoLogs(s, t)
 	s.commit.upTo(index, m.by)
 	s.allowLoading(index, m.by)
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
@@ -138,8 +138,8 @@ func (s *server) allowLoading(index uint64, by Mark) {
 	}
 }
 
-// restore sets the logs of s to those that it may have with a snapshot that ends with t, and checks that no committed entry is lost.
-func (m *Machine) restore(s *server, t Tip) {
+// installIntoLogs sets the logs of s to those that it may have with a snapshot that ends with t, and checks that no committed entry is lost.
+func (m *Machine) installIntoLogs(s *server, t Tip) {
 	sn := &s.snapshot
 	sn.tip = t
 	sn.over = m.replaced(&s.logs, t)
@@ -153,7 +153,7 @@ func (m *Machine) restore(s *server, t Tip) {
 	}
 	// Figure 13: a log that has t is kept, and any other is discarded. If that is unknown, both are possible.
 	for _, l := range s.logs.all() {
-		hasLastEntry := m.holds(&l, t)
+		hasLastEntry := m.hasPrefix(&l, t)
 		if l.End >= s.commit.Lo.N {
 			keepsCommitted = keepsCommitted.Or(hasLastEntry)
 		}
@@ -161,7 +161,7 @@ func (m *Machine) restore(s *server, t Tip) {
 			after.add(l)
 		}
 		if hasLastEntry != Holds {
-			after.add(wholeLog(t))
+			after.add(logEndingWith(t))
 		}
 	}
 	if b := m.breaks(InstallKeepsCommitted, s, keepsCommitted); b != nil {
@@ -191,7 +191,7 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	for i := range ls.all() {
 		switch l := &ls.of[i]; {
 		case l.Base == t: // this is the snapshot itself, added when its request arrived
-		case !l.whole() || over.Index != 0 && over != l.Base: // the old log is not fully known, or there are two
+		case !l.isFullyKnown() || over.Index != 0 && over != l.Base: // the old log is not fully known, or there are two
 			return Tip{}
 		default:
 			over = l.Base

@@ -32,8 +32,8 @@ func (o *offers) add(msg *Message) {
 	}
 }
 
-// listOffers notes that the list is complete from here on: s has no unseen request left that could bring a snapshot.
-func (s *server) listOffers() {
+// markOffersComplete notes that the list is complete from here on: s has no unseen request left that could bring a snapshot.
+func (s *server) markOffersComplete() {
 	if o := &s.snapshot.offers; !o.complete {
 		o.complete = true
 		o.unlisted = max(o.unlisted, s.snapshot.waits.N)
@@ -75,11 +75,11 @@ func (m *Machine) checkInstallsOffered(s *server, index, term uint64) {
 // checkCoversCommitted checks that a new snapshot which a line shows holds only committed entries. A server may store a
 // leader's snapshot before it moves its commit index, and a restart may leave the commit index behind its own.
 func (m *Machine) checkCoversCommitted(s *server, index uint64) {
-	mayBeOffered := !m.ofState && m.wasOffered(s, index, 0) != Fails // for a state, see [Machine.mayHaveLoadedSnapshot]
-	if index <= s.commitBeforeRestart || m.outlivedCommit(s, index) || mayBeOffered {
+	mayBeOffered := !m.lineIsState && m.wasOffered(s, index, 0) != Fails // for a state, see [Machine.mayHaveLoadedSnapshot]
+	if index <= s.commitBeforeRestart || m.mayHaveForgottenCommit(s, index) || mayBeOffered {
 		return
 	}
 	if m.mayBeCommitted(s, index) == Fails {
-		m.commitUnexplained(s, index, SnapshotCommitted)
+		m.reportUnexplainedCommit(s, index, SnapshotCommitted)
 	}
 }

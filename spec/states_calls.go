@@ -43,7 +43,7 @@ func (m *Machine) allowFollowingUsurper(s *server, c *State) {
 }
 
 // countReply lets a vote or an acknowledgement that a call shows count towards a majority, since the state of its sender may be
-// written just after it. If the answer is news, hasAnsweredAhead keeps [Machine.mayHaveLost] from trusting the sender's last state.
+// written just after it. If the answer is news, hasAnsweredAhead keeps [Machine.canJudgeLoss] from trusting the sender's last state.
 func (m *Machine) countReply(reply *Message) {
 	sender := m.server(reply.From)
 	if showsDisk := sender.stored.Has != 0; showsDisk { // then only the disk counts; see states_disk.go

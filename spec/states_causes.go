@@ -28,7 +28,7 @@ func (c *campaignTerms) add(term uint64) {
 
 // seesCauses reports whether the line is a state, and all steps before it have had their lines.
 func (m *Machine) seesCauses() bool {
-	return m.ofState && m.isOrderedRun()
+	return m.lineIsState && m.isOrderedRun()
 }
 
 // hasNotCampaigned reports whether s cannot have asked for votes in a term.

@@ -88,7 +88,7 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 // dueConfig reports whether a state has the configuration that its log gives it. If not, it returns that one.
 func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) {
 	l, one := s.logs.one()
-	logIsShown := one && l.whole() && c.Has&HasLastIndex != 0
+	logIsShown := one && l.isFullyKnown() && c.Has&HasLastIndex != 0
 	if len(m.changes) == 0 || !logIsShown {
 		return due, Unknown
 	}
@@ -119,7 +119,7 @@ func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
 		inUseUpTo--
 	}
 	if c.Role == Leader { // it has campaigned with the entries of earlier terms
-		inUseUpTo = max(inUseUpTo+1, m.firstOwn(s)) - 1
+		inUseUpTo = max(inUseUpTo+1, m.firstIndexOfOwnTerm(s)) - 1
 	}
 	_, truth := m.configBetween(s.logs.lastShown().Base, max(inUseUpTo, m.bootstrapEnd), c.LastIndex, c.Config)
 	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[beforeLine]

@@ -77,7 +77,7 @@ func (m *Machine) gatherVotes(s *server, term uint64) {
 			votes.granted.Add(voter.id)
 		}
 	}
-	isOnlyVoter := m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) != Fails // nobody relies on its vote
+	isOnlyVoter := m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) != Fails // nobody relies on its vote
 	if !isOnlyVoter && !s.hasStoredVote(term, s.id) {
 		votes.granted.Remove(s.id)
 	}
@@ -118,7 +118,7 @@ func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 		return disk.Has&HasLastIndex != 0 && m.Lineage.Same(l.Base, end, c.LastIndex+1) == Fails
 	}
 	if kept, isKnown := m.Lineage.At(l.Base, c.LastIndex); isKnown && lacksDropped(&s.stored) && lacksDropped(a.Stored) {
-		s.logs.add(wholeLog(kept))
+		s.logs.add(logEndingWith(kept))
 	}
 }
 

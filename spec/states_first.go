@@ -62,9 +62,9 @@ func (m *Machine) recordBootstrappedLog(a *Action) (last Tip) {
 		// No election says where a bootstrapped term begins. Its first entry does, if it directly follows a known one.
 		isNewTerm := m.Lineage.Find(e.Term) == 0
 		if isNewTerm && e.Index == last.Index+1 {
-			m.extend(last, e.Term)
+			m.recordNextEntry(last, e.Term)
 		}
-		last = m.saw(e.Index, e.Term)
+		last = m.recordEntry(e.Index, e.Term)
 	}
 	return last
 }
