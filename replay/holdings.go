@@ -41,10 +41,10 @@ func (c *Checker) comparisonOf(group uint32) *holdings.Comparison {
 
 // listDifferences lists the breaches of a comparison. They need no other line, but they do need one cluster.
 func (c *Checker) listDifferences(breaches []*spec.Breach) {
-	if c.hidden[holdings.Rule] {
-		return
-	}
 	for _, b := range breaches {
+		if c.countIfHidden(b.Rule) {
+			continue
+		}
 		t := c.trial(b.Group)
 		f := &Finding{Breach: *b, strength: certain}
 		if b.Server == spec.Nil { // no server tells such findings apart, so the first word must keep them from counting as repeats

@@ -109,7 +109,7 @@ func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
 		from = sprintf("without having committed %d", m.written(required.N))
 	}
 	b.Message = sprintf("server %s answered a read %s; before that read began, %s "+how,
-		m.Name(s.id), from, m.Name(required.By.server()), required.N)
+		m.Name(s.id), from, m.Name(required.By.server()), m.written(required.N))
 	m.because(b, required.By, sprintf("index %d", m.written(required.N)))
 	m.Because(b, began.by.Ref, s.id, "receives the read")
 	b.Allowed = sprintf("an answer from index %d or later, or none", m.written(required.N))

@@ -214,15 +214,19 @@ func TestHelpForMissingEntry(t *testing.T) {
 // TestHelpBlamesOnlyPossibleRestarts: candidate a votes for its rival, in a trace that the test's network has written.
 func TestHelpBlamesOnlyPossibleRestarts(t *testing.T) {
 	for restarted, isBlamed := range map[string]bool{"a": true, "b": false} {
-		found := judge(t, []string{"a", "b", "c"}, `a b vote 1 last=0@0 id=1 delivered
+		calls := `a b vote 1 last=0@0 id=1 delivered
 			b a refuse 1 id=1 delivered
-			`+restarted+` restarts
+			` + restarted + ` restarts
 			c a vote 1 last=0@0 id=1 delivered
 			a c grant 1 id=1 delivered
-			a restarts`)
+			a restarts`
+		found := judge(t, []string{"a", "b", "c"}, calls)
 		require.Len(t, found, 1)
 		require.Equal(t, isBlamed, strings.Contains(found[0].Help, "restart"), found[0].Help)
 		require.Equal(t, isBlamed, strings.Contains(found[0].Help, "asksBeforeVoting"), found[0].Help)
+
+		withKey := judge(t, []string{"a", "b", "c"}, strings.ReplaceAll(calls, "restarts", "restarts unsynced"))
+		require.Equal(t, isBlamed, len(withKey) == 0, "the key is advised exactly if it helps")
 	}
 }
 

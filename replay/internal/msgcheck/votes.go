@@ -190,11 +190,8 @@ func (w *Checker) keepsOwnVote(c *claim) {
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
 		f.ByAbsence = !hasStoredVote
 		w.because(f, cmp.Or(own.answeredAt, own.askedAt), c.server, spec.Nil, "asks for votes in term %d", t.number)
-		f.Help = w.whyVoteIsGone(c.server, own.askedAt, f)
-		if !remembersVote { // only hasStoredVote accuses it, which that key makes false
-			f.Help += w.orRestart(c.server, own.askedAt, f.Ref,
-				`. If it did restart, and stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`)
-		}
+		f.Help = w.whyVoteIsGone(c.server, own.askedAt, f) + w.orRestart(c.server, own.askedAt, f.Ref,
+			`. If it did restart, and stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`)
 		w.explainVoteForLeader(f, t, c.candidate)
 		w.mayBeKilledInstance(f)
 	case votesForItself && own.askedAt != 0:
