@@ -93,6 +93,7 @@ func TestFactsOfVotes(t *testing.T) {
 	expect("a vote for the same candidate in the next term binds anew", "holds holds broken", stores(b, 5), stores(b, 6), stores(c, 6))
 	expect("a server that has stored no vote is free", "holds holds", stores(spec.Nil, 5), votes(b, 5))
 	expect("a vote must be the stored one", "holds broken", stores(b, 5), votes(c, 5))
+	expect("a vote of term 0 that has arrived outlasts a crash too", "holds - - broken", stores(b, 0), votes(b, 0), restarts, votes(c, 0))
 	expect("a crash may come before the write", "holds - holds", stores(b, 5), restarts, votes(c, 5))
 	expect("a vote that has arrived outlives a crash", "holds - broken", votes(b, 5), restarts, stores(spec.Nil, 5))
 	expect("so does one that was stored first", "holds - - broken", stores(b, 5), votes(b, 5), restarts, votes(c, 5))

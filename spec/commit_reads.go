@@ -88,15 +88,15 @@ func (m *Machine) read(s *server, a *Action) {
 
 // checkReadsFresh checks that the answer to a read reflects all that clients had learned when the read began.
 func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
-	// There are three indexes to reflect. Take the first that the answer misses, or else the highest.
+	// There are three indexes to reflect. Take the first that the answer misses.
 	required := began.acknowledged
 	how := "had acknowledged %d to a client"
-	if reflects(s, a, required.N) != Fails && a.Index != 0 && began.answered.N > required.N {
+	if reflects(s, a, required.N) != Fails && a.Index != 0 {
 		required = began.answered
 		how = "had answered a read from index %d"
 	}
 	stillLeads := s.role == Leader && s.term.Lo.N == began.term
-	if stillLeads && reflects(s, a, required.N) != Fails && began.overtaken.N > required.N {
+	if stillLeads && reflects(s, a, required.N) != Fails {
 		required = began.overtaken
 		how = "had committed %d in a later term"
 	}

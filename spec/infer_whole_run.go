@@ -81,7 +81,7 @@ func (m *Machine) checkTakesOneStep(s *server, a *Action) {
 	// A server that has entered its term by a message is a follower.
 	heardOfTerm := s.term.exact() && s.highestTermReceived.N >= s.term.Lo.N && s.highestTermReceived.N != Any
 	followedIntoTerm := heardOfTerm && s.role == UnknownRole && !s.vote.is(s.id)
-	if followedIntoTerm && s.roles.has(Follower) && !m.impliesMessages() { // an election of its own would have a line
+	if followedIntoTerm && !m.impliesMessages() { // an election of its own would have a line
 		s.become(Follower, s.term.Lo.By)
 	}
 	// Only a leader can resign.

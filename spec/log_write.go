@@ -108,7 +108,7 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 		return
 	}
 	l, one := s.logs.one()
-	followsLog := one && e.Index > 0 && l.Base.Index == e.Index-1
+	followsLog := one && l.Base.Index+1 == e.Index
 	if prevTerm == 0 && followsLog {
 		prevTerm = m.lastTerm(l)
 	}

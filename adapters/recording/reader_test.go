@@ -9,6 +9,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/header"
+	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -48,6 +49,41 @@ func TestReaderAValueIsUnderlinedByTheReaderOfItsLine(t *testing.T) {
 		start, end := r.Span([]byte(line), spec.FieldTerm)
 		assert.Equal(t, want, line[start:end], line)
 	}
+}
+
+func TestReaderAnActionIsUnderlinedByItsOwnKeys(t *testing.T) {
+	const line = `{"action":"Observe","server":"a","before":{"currentTerm":3},"entries":[{"index":7,"term":2}]}`
+	for _, earlier := range []string{anAction, anEvent} {
+		r, _ := feed(rpc.Adapter.New(&spec.Groups{}), aHeader, earlier)
+		start, end := r.Span([]byte(line), spec.FieldEntryIndex)
+		assert.Equal(t, "7", line[start:end], earlier)
+	}
+}
+
+func TestReaderStatesFollowFigure2UnlessAProfileIsNamed(t *testing.T) {
+	for header, mayFall := range map[string]bool{`{"tracecheck":1}`: true, `{"tracecheck":1,"profile":"etcd-raft"}`: false} {
+		r, _ := feed(native.Adapter.New(&spec.Groups{}), header, aState)
+		assert.Equal(t, mayFall, r.group.Profile.CommitMayFall, header)
+	}
+}
+
+// countingEvents counts the states of which the reader of events is told.
+type countingEvents struct {
+	plain.Events
+	states int
+}
+
+func (c *countingEvents) Follow(a *spec.Action) {
+	c.states++
+	c.Events.Follow(a)
+}
+
+func TestReaderAnOldStateDoesNotOverwriteLaterEvents(t *testing.T) {
+	r, _ := after(aState)
+	events := &countingEvents{Events: r.events}
+	r.events = events
+	feed(r, anEvent, anEvent)
+	assert.Equal(t, 1, events.states)
 }
 
 func TestReaderActionsWithCallsAreANativeTrace(t *testing.T) {

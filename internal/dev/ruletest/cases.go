@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -56,7 +57,8 @@ func Play(args []datadriven.CmdArg, lines string, subject Subject) error {
 }
 
 // Machine is the [Subject] that runs the reference machine and the invariants. It lists each line that breaks a rule. Its other topics
-// are hazards, assumptions, the explanation of the last breach, and the id of any rule, for how the last line has decided that.
+// are hazards, assumptions, the explanation and the evidence of the last breach, and the id of any rule, for how the last line has
+// decided that.
 type Machine struct {
 	book        *spec.Book
 	checks      []invariants.Check
@@ -64,6 +66,7 @@ type Machine struct {
 	before      spec.Machine // as it was before that line; only its counts are valid
 	breaches    strings.Builder
 	explanation string
+	evidence    []string
 }
 
 // Begin implements [Subject].
@@ -92,6 +95,7 @@ func (m *Machine) Step(a *spec.Action, text string) *spec.Book {
 		}
 		fmt.Fprintf(&m.breaches, "%s: %s %s %s\n", text, verb, b.Rule.ID, b.Rule.Name)
 		m.explanation = strings.TrimSuffix(b.Message+". "+b.Help, ". ")
+		m.evidence = lists.Map(b.Why, func(e spec.Evidence) string { return strings.TrimSpace(e.Server + " " + e.What + " " + e.Change) })
 	}
 	return m.book
 }
@@ -115,6 +119,7 @@ func (m *Machine) Answers() map[string]string {
 	}
 	answers := make(map[string]string, len(spec.Rules))
 	answers[""], answers["explanation"] = m.breaches.String(), m.explanation
+	answers["evidence"] = strings.Join(m.evidence, "; ")
 	answers["hazards"], answers["assumptions"] = strings.Join(hazards, ", "), strings.Join(m.book.Unproved, ", ")
 	for _, r := range spec.Rules {
 		was, _ := m.before.Decided(r)

@@ -71,6 +71,7 @@
 //	killed-run-on        an instance that a test has killed may still write lines
 //	shared-logger        no line names its cluster
 //	follows=(writes) denies=(restarts)   the conventions of events, rows and states
+//	suggests=(eachEntry)                 those that only the lines suggest
 //
 // These lines are for such recordings:
 //

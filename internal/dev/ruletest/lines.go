@@ -62,7 +62,7 @@ func (c *conversation) setUp(args []datadriven.CmdArg) error {
 			}
 		case "trace":
 			kind = strings.Join(arg.Vals, "")
-		case "follows", "denies":
+		case "follows", "denies", "suggests":
 			if err := stateConventions(&stated, arg); err != nil {
 				return err
 			}

@@ -71,14 +71,18 @@ func (c *conversation) implyMessages(stated conventions.Value) {
 	g.Adopt(stated)
 }
 
-// stateConventions adds those of an argument follows=(…) or denies=(…).
+// stateConventions adds those of an argument follows=(…), denies=(…) or suggests=(…).
 func stateConventions(v *conventions.Value, arg datadriven.CmdArg) error {
 	for _, name := range arg.Vals {
 		convention, known := conventions.Named(name)
 		if !known {
 			return fmt.Errorf("there is no convention %s", name)
 		}
-		*v = v.Stating(convention, arg.Key == "follows")
+		if arg.Key == "suggests" {
+			*v = v.Supposing(convention, true)
+		} else {
+			*v = v.Stating(convention, arg.Key == "follows")
+		}
 	}
 	return nil
 }
