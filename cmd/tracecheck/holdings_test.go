@@ -177,6 +177,10 @@ func TestHoldingsInLogs(t *testing.T) {
 				return
 			}
 			require.Equal(t, c.exit, code, text)
+			if c.exit == 1 {
+				_, summary, _ = tracecheck(t, "check", "--skip", "I09", dir)
+				require.Regexp(t, `hid \d+ findings?: \d+ of I09`, summary)
+			}
 		})
 	}
 }

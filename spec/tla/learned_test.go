@@ -15,13 +15,15 @@ import (
 func TestLearnedSet(t *testing.T) {
 	one, two, idle := value.String("a"), value.String("b"), value.String("c")
 	for name, canBreak := range map[string]bool{"Small": true, "Close": true, "Rises": true, "Partial": false, "OneIsSmall": false} {
-		options := Options{Invariants: []string{name}}
+		options := Options{Init: "Init", Next: "Next", Invariants: []string{name}}
 		if name == "Rises" {
-			options = Options{Properties: []string{name}}
+			options.Invariants, options.Properties = nil, []string{name}
 		}
 		with := func(nodes value.Value) *Checker {
 			options.Constants = map[string]value.Value{"Node": nodes}
-			return open(t, "testdata/learned.tla", options)
+			c, err := New(parse(t, "testdata/learned.tla"), options)
+			require.NoError(t, err)
+			return c
 		}
 		learned, stated, larger := with(value.Open(one, two)), with(value.SetOf(one, two)), with(value.SetOf(one, two, idle))
 		require.Equal(t, []string{"Node"}, learned.LearnedSets())
