@@ -40,10 +40,10 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	}
 	// A receipt without a send proves something only if the send would have had a line, and that line would have been read by now.
 	logsSuchAnswers := impliesMessages(l.group) && l.group.WholeRun && book.types&(1<<m.Type) != 0
-	sendsShown := l.knowsSent(m) || logsSuchAnswers && !l.silent
+	sendsShown := l.knowsSent(m) || logsSuchAnswers && !l.mayLackSends
 	sender := l.writer(m.From)
-	hasOwnLines := sender.acts || l.group.WholeRun && l.acting > 1
-	senderShown := hasOwnLines && !sender.silent && a.Flags&spec.Ahead == 0 // silent: lines of the sender are missing
+	hasOwnLines := sender.hasLines || l.group.WholeRun && l.serversWithLines > 1
+	senderShown := hasOwnLines && !sender.mayLackSends && a.Flags&spec.Ahead == 0
 	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
 	canCompare := termsAreKnown && sendsShown && senderShown
 	if !m.Success || !canCompare || book.has(key, m) {

@@ -52,7 +52,7 @@ func (s *Summary) Cover(a Aspect) {
 // already is left alone, since whoever did that knows more.
 func (s *Summary) coverTopics(groups []*trial) {
 	all := []Aspect{s.elections(), s.entries(slices.ContainsFunc(groups, (*trial).showsFollowerLogs)), s.data(groups), s.clients()}
-	isOfSteps := !slices.ContainsFunc(groups, func(t *trial) bool { return t.calls })
+	isOfSteps := !slices.ContainsFunc(groups, func(t *trial) bool { return t.hasOnlyCalls })
 	if isOfSteps && s.isOwnRecording() && s.MaxCommit > 0 {
 		all = append(all, s.majorities())
 	}
@@ -132,7 +132,7 @@ func (s *Summary) data(groups []*trial) Aspect {
 	if s.checked(ruletopic.Data) {
 		return Aspect{Topic: TopicData, Checked: true, Text: "the hashes of their state machines"}
 	}
-	isCompared := func(t *trial) bool { return t.appliedEntries.compared && !t.calls }
+	isCompared := func(t *trial) bool { return t.appliedEntries.compared && !t.hasOnlyCalls }
 	if slices.ContainsFunc(groups, isCompared) && s.tallyOf(&invariants.StateMachineSafety.Rule).Verified > 0 {
 		return Aspect{Topic: TopicData, Checked: true, Text: "that the servers apply the same entries"}
 	}

@@ -24,7 +24,7 @@ type Disks struct {
 // Missing lines do not weaken these breaches. A Doubtful one is inconclusive, and its Alternative, or else its Help, gives the other
 // explanation.
 func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) []*Finding {
-	c.fresh = c.fresh[:0]
+	c.newFindings = c.newFindings[:0]
 	if c.judged == nil {
 		c.judged = make(map[*spec.Rule]*spec.Tally)
 		c.doubtful = make(map[*spec.Rule]uint64)
@@ -41,7 +41,7 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 			c.listJudged(b, about)
 		}
 	}
-	return c.fresh
+	return c.newFindings
 }
 
 // listJudged counts and lists one breach for [Checker.Judged].

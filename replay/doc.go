@@ -25,7 +25,7 @@
 //
 //	actions  each line names a step, in our native format                  group.Recorded
 //	states   each line has the variables of a server after a step          group.OfStates
-//	calls    each line has an RPC, and no state                            trial.calls, or trial.besideCalls
+//	calls    each line has an RPC, and no state                            trial.hasOnlyCalls, or trial.hasStepsAndCalls
 //	events   the program's own JSON lines                                  group.Plain, which states set too
 //	rows     its own text; each row of a mapping ties a pattern to a step  trial.rows != nil
 //

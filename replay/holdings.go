@@ -51,7 +51,7 @@ func (c *Checker) listDifferences(breaches []*spec.Breach) {
 			f.About += strings.Fields(b.Message)[0]
 		}
 		if b.Doubtful {
-			f.strength, f.Unless, f.Help = ifOnce, b.Alternative, ""
+			f.strength, f.Unless, f.Help = inDoubt, b.Alternative, ""
 		}
 		f.Open = f.strength < t.strengthForViolation(f.Rule)
 		t.count(f.Rule, f.strength)

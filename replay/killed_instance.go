@@ -20,11 +20,11 @@ type instance struct {
 	killedAs roles      // the roles that it may have had at the restart
 	roles    roles      // those that it may have now. They only grow, because a line that fits may still be the new instance's
 
-	crowded     bool // some instance is known to run on. This one may then skip terms, since its campaigns may have been taken for another's
-	commitShown bool // a line shows each change of its commit index
-	answered    bool // an answer that was on its way may have reached it, and no line has shown it acting on that
-	succeeded   bool // the new instance has heard from a leader
-	campaign    campaign
+	maySkipTerms       bool // some instance is known to run on. This one may then skip terms, since its campaigns may have been taken for another's
+	commitShown        bool // a line shows each change of its commit index
+	answered           bool // an answer that was on its way may have reached it, and no line has shown it acting on that
+	successorHasLeader bool // the new instance has heard from a leader
+	campaign           campaign
 
 	lines    []ownLine // the latest that may be its own
 	requests []uint64  // the fingerprints of a leader's requests among them, if they were never sent before
@@ -58,7 +58,7 @@ const maxKilledLines = 64
 // the server in the machine. isFirstSend is set if the line sends a message that no line has sent before.
 func (k *instance) follow(a *spec.Action, now *spec.State, isFirstSend bool) bool {
 	if !k.continues(a, now) {
-		k.succeeded = k.succeeded || a.Kind == spec.Receive && isFromLeader(a.Message.Type)
+		k.successorHasLeader = k.successorHasLeader || a.Kind == spec.Receive && isFromLeader(a.Message.Type)
 		if a.Kind == spec.BecomeLeader {
 			k.disownCampaign(max(a.After.CurrentTerm, now.CurrentTerm))
 		}
@@ -85,8 +85,8 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	}
 	leads := k.roles.leader && inLastTerm
 	mayCampaign := k.roles.follower || k.roles.candidate
-	sentRequests := k.killedAs.candidate || k.killedAs.leader                    // that may still be answered
-	canReachTerm := term >= k.lastTerm && (term <= s.CurrentTerm+1 || k.crowded) // each campaign adds one
+	sentRequests := k.killedAs.candidate || k.killedAs.leader                         // that may still be answered
+	canReachTerm := term >= k.lastTerm && (term <= s.CurrentTerm+1 || k.maySkipTerms) // each campaign adds one
 
 	switch a.Kind {
 	case spec.Timeout:
@@ -108,7 +108,7 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:
-		mayCount := k.answered || !k.succeeded // otherwise the new instance commits what its leader tells it
+		mayCount := k.answered || !k.successorHasLeader // otherwise the new instance commits what its leader tells it
 		return leads && mayCount && commitOf(a) > s.CommitIndex
 	case spec.Acknowledge:
 		return leads && a.Index <= k.mayHaveCommitted()
@@ -210,7 +210,7 @@ func (k *instance) linesIn(b *spec.Breach, term uint64) (lines []ownLine) {
 	}
 	for _, l := range k.lines {
 		// The evidence for a term may be the message that proves it, and not the line that showed it last.
-		raisedTerm := b.Rule == &invariants.TermMonotonicity.Rule && k.crowded && l.term > max(k.lastTerm, term)
+		raisedTerm := b.Rule == &invariants.TermMonotonicity.Rule && k.maySkipTerms && l.term > max(k.lastTerm, term)
 		broughtForeignTerm := k.ofEarlierRun && b.Server == k.server && l.term > term
 		raisedTerm = raisedTerm || broughtForeignTerm
 		if raisedTerm || slices.ContainsFunc(b.Why, func(e spec.Evidence) bool { return e.Ref == l.ref }) {

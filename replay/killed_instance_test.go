@@ -102,7 +102,7 @@ func TestKilledInstanceBesideOthers(t *testing.T) {
 	assert.True(t, mayWrite("1 appends", spec.State{Role: spec.Leader, CurrentTerm: 5}), "the leader of term 5 is the old instance itself")
 
 	k = killedAs(spec.Follower)
-	k.crowded, k.ofEarlierRun = true, true
+	k.maySkipTerms, k.ofEarlierRun = true, true
 	assert.True(t, mayWrite("1 becomes-candidate term=8", spec.State{}), "its elections in between may have been taken for another's")
 	assert.True(t, mayWrite("1 shows term=5", spec.State{}), "a server of an earlier run may print anything in its term")
 }
@@ -120,7 +120,7 @@ func TestKilledInstanceExplains(t *testing.T) {
 	assert.False(t, explains(&invariants.ElectionSafety.Rule, 1, 1, 6), "even a killed instance is no second leader")
 	assert.False(t, explains(termFalls, 1, 2, 5), "the breach rests on another line")
 
-	k.crowded = true
+	k.maySkipTerms = true
 	assert.True(t, explains(termFalls, 1, 2, 5), "instances are known to run on, and this one has raised the term")
 	assert.False(t, explains(termFalls, 1, 2, 6), "but not above 6")
 

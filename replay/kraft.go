@@ -120,5 +120,5 @@ func (c *Checker) TakeOpinion(o Opinion) *Finding {
 		return nil
 	}
 	t := c.trial(o.Refusal.Group)
-	return c.refuse(t, o.Refusal, t.accused)
+	return c.refuse(t, o.Refusal, t.strongestFinding)
 }

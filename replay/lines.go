@@ -16,25 +16,25 @@ import (
 // It passes its results to the machines as flags of the action: [spec.LinesLost], [spec.OwnLinesLost], [spec.Unsent]
 // and [spec.Unplaced].
 type lines struct {
-	group     *spec.Group
-	writers   []*writer // by server ID
-	peers     uint64    // a bit for each id below 64 whose messages need no more checks of names
-	sent      sent
-	answers   answerBook
-	acting    int  // how many servers have lines
-	hole      bool // a server's line numbers have revealed a gap
-	lost      bool // lines of any server are missing before the next one that is replayed
-	unmatched bool // a message has arrived that no line sends
-	silent    bool // lost lines may have included sends
-	calm      bool // the fast path may be taken: no line is missing, no server is starting, and no seam is open
+	group            *spec.Group
+	writers          []*writer // by server ID
+	peers            uint64    // a bit for each id below 64 whose messages need no more checks of names
+	sent             sent
+	answers          answerBook
+	serversWithLines int  // how many servers have lines
+	hasNumberGap     bool // a server's line numbers have revealed a gap
+	lost             bool // lines of any server are missing before the next one that is replayed
+	unmatched        bool // a message has arrived that no line sends
+	mayLackSends     bool // lost lines may have included sends
+	allowsFastPath   bool // the fast path may be taken: no line is missing, no server is starting, and no seam is open
 
 	namesMayMix bool // see [Options.MayMix]
 
-	signs *signs // evidence of mixed or misordered lines
-	round round  // the current round of restarts
-	fell  int    // how often a term or a commit index fell
-	seam  seam   // a place where older lines may follow newer ones
-	led   uint64 // the highest term in which a server became leader
+	signs          *signs // evidence of mixed or misordered lines
+	round          round  // the current round of restarts
+	falls          int    // how often a term or a commit index fell
+	seam           seam   // a place where older lines may follow newer ones
+	highestLedTerm uint64 // the highest term in which a server became leader
 
 	unknownNames []*unknownName // names that may not refer to any server
 	undated      undated
@@ -48,27 +48,27 @@ type lines struct {
 type writer struct {
 	*trail
 
-	seq    uint64 // the number or the time of its last line that was in order
-	before uint64 // the time of the line before that one
-	late   uint64 // the number or the time of its last line that came too late
-	over   uint64 // what seq was when that late line came
-	early  uint8  // number of consecutive late lines that are in order among themselves
+	seq           uint64 // the number or the time of its last line that was in order
+	before        uint64 // the time of the line before that one
+	late          uint64 // the number or the time of its last line that came too late
+	seqAtLateLine uint64 // what seq was when that late line came
+	lateInOrder   uint8  // number of consecutive late lines that are in order among themselves
 
-	anew      bool     // it has begun to count anew, in a trace that is not declared complete
-	readsBack spec.Ref // the last line that belongs to its last restart
+	countsAnew bool     // it has begun to count anew, in a trace that is not declared complete
+	readsBack  spec.Ref // the last line that belongs to its last restart
 
-	counts bool // it numbers its lines without gaps, so that a missing one is noticed
-	gap    bool // one of its lines is missing or was skipped, so its state is unknown
-	silent bool // some of its lines are missing and may have included sends
+	counts       bool // it numbers its lines without gaps, so that a missing one is noticed
+	gap          bool // one of its lines is missing or was skipped, so its state is unknown
+	mayLackSends bool // some of its lines are missing and may have included sends
 
-	acts    bool   // it has lines
-	settled bool   // all checks of its start are done
-	started bool   // it has started in this round
-	met     bool   // its states before and after that start were compared, or it is new
-	heard   heard  // what others received from it before its first line
-	lost    uint64 // its term before it restarted empty; 0 once its next term is known
-	past    past   // set while it is cut off from the history of its group
-	circle  circle // with whom it exchanges messages
+	hasLines       bool   // it has lines
+	settled        bool   // all checks of its start are done
+	started        bool   // it has started in this round
+	isCompared     bool   // its states before and after that start were compared, or it is new
+	heard          heard  // what others received from it before its first line
+	termBeforeWipe uint64 // its term before it restarted empty; 0 once its next term is known
+	past           past   // set while it is cut off from the history of its group
+	circle         circle // with whom it exchanges messages
 
 	known       bool         // it has lines, or a configuration names it
 	named       bool         // it is the other end of a message
@@ -123,7 +123,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	before := &a.Before
 	after := &a.After
 	goesOn := false
-	if l.calm && t.steady == w && !l.group.Doubled {
+	if l.allowsFastPath && t.steady == w && !l.group.Doubled {
 		goesOn = a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader
 	}
 	if goesOn && before.Has != 0 {
@@ -166,7 +166,7 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	}
 
 	// Decide whether the next line may take the fast path.
-	l.calm = !l.lost && l.round.starts == 0 && !l.seam.open
+	l.allowsFastPath = !l.lost && l.round.starts == 0 && !l.seam.open
 	w.steady = nil
 	nothingOpen := w.settled && !w.gap && !w.isCutOff()
 	mayBeginAgain := l.group.Guessed() && w.mayBegin()
@@ -193,8 +193,8 @@ func (l *lines) newWriter(id spec.ID) *writer {
 // lose records that lines of any server may have been lost.
 func (l *lines) lose() {
 	l.lost = true
-	l.silent = true
-	l.calm = false
+	l.mayLackSends = true
+	l.allowsFastPath = false
 }
 
 // flagLost notes missing and undated lines, and flags the next replayed action.
@@ -206,7 +206,7 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 		l.lose()
 	}
 	if a.Flags&spec.SentElsewhere != 0 {
-		l.silent = true
+		l.mayLackSends = true
 		l.unmatched = true
 	}
 	if !replay { // keep the flags for the next line that is replayed

@@ -40,7 +40,7 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 			c.list(f)
 		}
 		t.faulty.Add(f.Server)
-		t.accused = max(t.accused, f.strength)
+		t.strongestFinding = max(t.strongestFinding, f.strength)
 		t.lines.signs.beginnings.noteFinding(&t.lines.writer(a.Server).beginning)
 		c.undecided = true
 	}
@@ -72,7 +72,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 		t.doubtIfGuessed(f)
 	}
 	if a.Flags&spec.SameLine != 0 || f.Doubtful {
-		f.strength = ifOnce // the line may just have been written twice
+		f.strength = inDoubt // the line may just have been written twice
 	}
 	return f
 }
@@ -134,7 +134,7 @@ func (c *Checker) list(f *Finding) *Finding {
 	c.listed[f.strength]++
 	c.folded[key] = f
 	c.findings = append(c.findings, f)
-	c.fresh = append(c.fresh, f)
+	c.newFindings = append(c.newFindings, f)
 	return f
 }
 
@@ -144,6 +144,6 @@ func (c *Checker) unlisted(f *Finding) *Finding {
 		return nil
 	}
 	f.Unlisted = true
-	c.fresh = append(c.fresh, f)
+	c.newFindings = append(c.newFindings, f)
 	return f
 }

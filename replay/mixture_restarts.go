@@ -19,8 +19,8 @@ import (
 //  3. Servers without the group's history elect a leader in a term that is over ([lines.noteRepeatedPast]).
 //
 // A restart may take several lines to show what was loaded, so four flags of its [writer] follow it. [lines.noteStart] sets started,
-// which lasts until the round ends, and fresh, which lasts until a later line shows the term. met is set once the loaded state has been
-// compared with the old one. settled is set last, when [lines.checkBeginning] has nothing left to check.
+// which lasts until the round ends, and isStarting, which lasts until a later line shows the term. isCompared is set once the loaded state
+// has been compared with the old one. settled is set last, when [lines.checkBeginning] has nothing left to check.
 
 // round is a stretch of the trace in which only restarted servers write lines.
 type round struct {
@@ -36,7 +36,7 @@ const longRound = 16
 func (l *lines) onlyImpossibleStartsRemain() bool {
 	r := &l.round
 	allImpossible := r.impossibleStarts > 0 && r.impossibleStarts == r.starts
-	gone := func(w *writer) bool { return w.acts && !w.started }
+	gone := func(w *writer) bool { return w.hasLines && !w.started }
 	return allImpossible && r.lines >= longRound && slices.ContainsFunc(l.writers, gone)
 }
 
@@ -45,19 +45,19 @@ func (l *lines) noteStart(w *writer) {
 	w.settled = false
 	l.noteFallAtStart(w)
 	if w.at.has != 0 { // keep the state before the restart, for the comparison
-		w.fresh = true
+		w.isStarting = true
 		w.at.ended = true
 		w.leave(w.at)
 		w.at.ended = false
 	}
-	if !w.acts { // a first start is not a restart
+	if !w.hasLines { // a first start is not a restart
 		return
 	}
 	if w.started {
 		l.endRound() // it starts for the second time, so this is another round
 	}
 	w.started = true
-	w.met = false
+	w.isCompared = false
 	l.round.starts++
 }
 
@@ -75,28 +75,28 @@ func (l *lines) noteFallAtStart(w *writer) {
 func (l *lines) checkBeginning(w *writer, isStart bool) {
 	l.round.lines++
 	showsTerm := w.at.shown&spec.HasTerm != 0
-	if w.fresh {
+	if w.isStarting {
 		w.readsBack = l.action.Ref
 	}
-	if w.fresh && showsTerm {
+	if w.isStarting && showsTerm {
 		beforeRestart := &w.left[w.last]
 		l.compareAcrossRestart(w, beforeRestart)
-		w.fresh = isStart // the line after the start may show more of what was loaded
+		w.isStarting = isStart // the line after the start may show more of what was loaded
 	}
 	switch {
-	case !w.acts: // its first line in the trace
-		w.acts = true
+	case !w.hasLines: // its first line in the trace
+		w.hasLines = true
 		w.started = l.round.starts > 0
-		w.met = true // there is no earlier state to compare
-		w.past = past{term: l.led}
-		l.acting++
+		w.isCompared = true // there is no earlier state to compare
+		w.past = past{term: l.highestLedTerm}
+		l.serversWithLines++
 	case l.round.starts > 0 && !w.started: // a server goes on without a restart, so the old cluster is still there
 		l.endRound()
 	}
 	if w.heard.messages > 0 && showsTerm { // others received its messages before its first line
 		l.checkLateBeginning(w)
 	}
-	w.settled = !w.fresh && w.heard.messages == 0
+	w.settled = !w.isStarting && w.heard.messages == 0
 }
 
 // endRound ends the current round of restarts.
@@ -110,18 +110,18 @@ func (l *lines) endRound() {
 // compareAcrossRestart compares a server's state after a restart with its state before.
 func (l *lines) compareAcrossRestart(w *writer, before *shownState) {
 	bothShowLog := before.has&w.at.has&spec.HasLastIndex != 0
-	if !w.started || w.met || !bothShowLog {
+	if !w.started || w.isCompared || !bothShowLog {
 		return
 	}
-	w.met = true
+	w.isCompared = true
 	if w.at.log == 0 && w.at.term < before.term { // it came back empty; see [lines.checkStartOver]
-		w.lost = before.term
+		w.termBeforeWipe = before.term
 	}
 	if !l.lostDurableState(&w.at, before) && !l.gainedWhileDown(&w.at, before) {
 		return
 	}
 	l.round.impossibleStarts++
-	if n := l.round.impossibleStarts; n > 1 && 2*n > l.acting { // a majority, and at least two servers
+	if n := l.round.impossibleStarts; n > 1 && 2*n > l.serversWithLines { // a majority, and at least two servers
 		l.reportSignOfMixture("one server after another starts with a state that it cannot have, as if it belonged to another cluster")
 	}
 }
@@ -129,7 +129,7 @@ func (l *lines) compareAcrossRestart(w *writer, before *shownState) {
 // checkStartOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
 // term. Only a new cluster goes through the early terms again.
 func (l *lines) checkStartOver(w *writer, a *spec.Action) {
-	oldTerm := w.lost // 0 unless it restarted empty
+	oldTerm := w.termBeforeWipe // 0 unless it restarted empty
 	// Its own elections and its bootstrap say nothing about the cluster around it.
 	if oldTerm == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return
@@ -138,7 +138,7 @@ func (l *lines) checkStartOver(w *writer, a *spec.Action) {
 		l.signs.startedOver = true
 		l.signs.at = a.Ref
 	}
-	w.lost = 0
+	w.termBeforeWipe = 0
 }
 
 // past says that a server is cut off from the history of its group: it has lost its own, or its first line comes after
@@ -210,6 +210,6 @@ func (c *Checker) StartedEmpty(group uint32) bool {
 	}
 	l := &c.trials[group].lines
 	startMayBeLost := c.gaps > 0 && l.seam.open // lines are missing, and a server's term has fallen
-	cameBackEmpty := slices.ContainsFunc(l.writers, func(w *writer) bool { return w.lost != 0 || w.past.lost })
+	cameBackEmpty := slices.ContainsFunc(l.writers, func(w *writer) bool { return w.termBeforeWipe != 0 || w.past.lost })
 	return startMayBeLost || cameBackEmpty || l.hasSeparateCluster()
 }

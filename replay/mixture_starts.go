@@ -31,12 +31,12 @@ type beginnings struct {
 
 // beginning tracks the starts under one server name.
 type beginning struct {
-	seen    bool // it has lines
-	again   int  // the moment when it began again; 0 if it did not, or has since shown that it is the same server
-	accused bool // a finding came close to that moment
-	faulty  bool // one of its lines has a finding
-	reading bool // it is reading its disk: it has started, and no line has shown its term since
-	grew    bool // it began again with a longer log than it had
+	seen         bool // it has lines
+	beganAgainAt int  // the moment when it began again; 0 if it did not, or has since shown that it is the same server
+	accused      bool // a finding came close to that moment
+	faulty       bool // one of its lines has a finding
+	readsDisk    bool // it is reading its disk: it has started, and no line has shown its term since
+	grew         bool // it began again with a longer log than it had
 
 	talks     bool   // it has sent or received a message, or was running before the trace
 	log, term uint64 // its last index and its term before its first message; any cluster with the same bootstrap has them
@@ -66,7 +66,7 @@ func (b *beginnings) majorityBeganAgain(after int) bool {
 	for _, s := range b.all {
 		if s.active() {
 			names++
-			if s.again > after {
+			if s.beganAgainAt > after {
 				again++
 			}
 		}
@@ -89,7 +89,7 @@ func (b *beginnings) noteFindingNearStart() {
 	}
 	b.accused = b.accused || b.majorityBeganAgain(recently)
 	for _, s := range b.all {
-		s.accused = s.accused || s.again > recently && s.active()
+		s.accused = s.accused || s.beganAgainAt > recently && s.active()
 	}
 }
 
@@ -115,32 +115,32 @@ func (l *lines) watchStarts(w *writer, a *spec.Action, isStart bool) {
 
 	// Look for the old server of this name while the new one starts.
 	receivesWithLongerLog := a.Kind == spec.Receive && a.Before.LastIndex > w.at.log
-	if own.reading && receivesWithLongerLog && l.continuesOldState(w, a) {
+	if own.readsDisk && receivesWithLongerLog && l.continuesOldState(w, a) {
 		all.resumed = true // the old server is at work while the new one reads its disk
 	}
 	if a.Kind == spec.Restart {
-		all.resumed = all.resumed || own.reading // two servers of this name are starting at the same time
-		own.reading = true
+		all.resumed = all.resumed || own.readsDisk // two servers of this name are starting at the same time
+		own.readsDisk = true
 	}
-	showsLoadedTerm := own.reading && a.After.Has&spec.HasTerm != 0
-	own.reading = own.reading && !showsLoadedTerm
+	showsLoadedTerm := own.readsDisk && a.After.Has&spec.HasTerm != 0
+	own.readsDisk = own.readsDisk && !showsLoadedTerm
 
 	// Raise the suspicion, or drop it.
 	lostLog := isStart && w.at.has != 0 && !w.hasLog(&a.After, len(all.all))
 	switch {
 	case isStart && isLatecomer, lostLog:
-		own.again = all.now
+		own.beganAgainAt = all.now
 		l.signs.at = a.Ref
 		own.grew = w.at.has&spec.HasLastIndex != 0 && a.After.LastIndex > w.at.log
-	case own.again == 0: // it is not suspected
+	case own.beganAgainAt == 0: // it is not suspected
 	case showsLoadedTerm: // with its old term, it is the old server after all
 		if term := a.After.CurrentTerm; !own.grew && term > l.group.Profile.BootstrapTerm && w.hasTerm(term) {
-			own.again = 0
+			own.beganAgainAt = 0
 			own.accused = false
 		}
 		all.noteFindingNearStart()
 	case a.Kind == spec.Receive && l.hearsOldCluster(w, a):
-		own.again = 0
+		own.beganAgainAt = 0
 		own.accused = false
 		all.accused = all.accused && all.majorityBeganAgain(0)
 	}
@@ -150,7 +150,7 @@ func (l *lines) watchStarts(w *writer, a *spec.Action, isStart bool) {
 // are in one cluster, unless the line belongs to the old server of that name.
 func (l *lines) hearsOldCluster(w *writer, a *spec.Action) bool {
 	from := l.writer(a.Message.From)
-	fromOld := from.acts && from.beginning.again == 0
+	fromOld := from.hasLines && from.beginning.beganAgainAt == 0
 	return fromOld && l.sent.has(a.Message.Fingerprint()) && !l.continuesOldState(w, a)
 }
 
@@ -162,7 +162,7 @@ func (l *lines) continuesOldState(w *writer, a *spec.Action) bool {
 
 // mayBegin reports whether [lines.watchStarts] needs to see the next line.
 func (t *trail) mayBegin() bool {
-	return !t.beginning.talks || t.beginning.again != 0 || t.beginning.reading
+	return !t.beginning.talks || t.beginning.beganAgainAt != 0 || t.beginning.readsDisk
 }
 
 // hasLog reports whether a restarted server still has its log, beyond the bootstrap entries. The next cluster may
@@ -184,10 +184,10 @@ func (l *lines) detectResumption(w *writer, was *shownState, isRoleStep bool) {
 	if !sharesFile || !leaps && was.leadsTo(now) {
 		return
 	}
-	if w.fresh && now.log == was.log {
+	if w.isStarting && now.log == was.log {
 		return // it is still loading its state
 	}
-	if !w.fresh && l.countChanges(was, now, isRoleStep) < 2 {
+	if !w.isStarting && l.countChanges(was, now, isRoleStep) < 2 {
 		return // a server at fault may lose one thing
 	}
 	for i := range w.left {

@@ -83,17 +83,17 @@ func (p *shownState) String() string {
 
 // trail is the recent history of states under one server name.
 type trail struct {
-	at     shownState   // the current state
-	steady *writer      // the writer whose next line may take the fast path; nil if none may
-	left   []shownState // the latest states that the lines jumped away from
-	last   int          // the index of the latest of them
-	rose   int          // how often a term or a commit index has risen
-	fresh  bool         // the server has just started, and may have lost some of what it had
+	at         shownState   // the current state
+	steady     *writer      // the writer whose next line may take the fast path; nil if none may
+	left       []shownState // the latest states that the lines jumped away from
+	last       int          // the index of the latest of them
+	rises      int          // how often a term or a commit index has risen
+	isStarting bool         // the server has just started, and may have lost some of what it had
 
 	beginning beginning
 
-	message uint64 // the fingerprint of the last message that it sent or received
-	again   bool   // that message came more than once
+	message         uint64 // the fingerprint of the last message that it sent or received
+	messageRepeated bool   // that message came more than once
 
 	campaign candidacy // its last one
 }
@@ -127,7 +127,7 @@ func (t *trail) tryAdvance(c *spec.State) bool {
 			return false
 		}
 		p.commit = c.CommitIndex
-		t.rose++
+		t.rises++
 	}
 	if c.Has&spec.HasLastIndex != 0 {
 		p.log = c.LastIndex

@@ -64,7 +64,7 @@ func (c *Checker) askModule(t *trial, a *spec.Action) {
 	if b == nil || t.module.LacksLines() && len(t.first.Breaches) == 0 {
 		return
 	}
-	c.refuse(t, b, t.accused)
+	c.refuse(t, b, t.strongestFinding)
 }
 
 // askCore is [Checker.askModule] for a state.
@@ -76,7 +76,7 @@ func (c *Checker) askCore(t *trial, a *spec.Action) {
 			t.core.Budget, c.modules.budget.Limit = &c.modules.budget, c.options.SecondOpinion
 		}
 	}
-	if t.accused == aboutTrace {
+	if t.strongestFinding == aboutTrace {
 		t.core.unaccused++
 	}
 	if slices.Contains(t.first.Unproved, "wiped-server") {
@@ -97,7 +97,7 @@ func (c *Checker) refuseState(t *trial, b *spec.Breach) {
 	case t.core.Steps < t.core.unaccused:
 		c.refuse(t, b, aboutTrace)
 	default:
-		c.refuse(t, b, t.accused)
+		c.refuse(t, b, t.strongestFinding)
 	}
 }
 
@@ -107,7 +107,7 @@ func (c *Checker) refuse(t *trial, b *spec.Breach, accused strength) *Finding {
 	b.Rule = own.Rules[0]
 	f := &Finding{Breach: *b, Term: t.first.State(b.Server).CurrentTerm, strength: accused}
 	if accused == aboutTrace {
-		f.strength = ifOnce
+		f.strength = inDoubt
 		f.Unless = "the line is allowed, as the built-in machine says; the two disagree, and either may be wrong"
 	}
 	f.Open = f.strength < t.strengthForViolation(f.Rule)

@@ -24,8 +24,8 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 		l.tallies[numberRule].Verified++
 	case countsAnew(a, last):
 		l.tallies[numberRule].Verified++
-		w.anew = !l.group.Complete
-		w.silent = w.silent || w.anew // the crash may have taken its last lines, and sends among them
+		w.countsAnew = !l.group.Complete
+		w.mayLackSends = w.mayLackSends || w.countsAnew // the crash may have taken its last lines, and sends among them
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
@@ -45,8 +45,8 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 		}
 		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
 		w.gap = true
-		w.silent = true
-		l.hole = true
+		w.mayLackSends = true
+		l.hasNumberGap = true
 		w.steady = nil
 	}
 	w.seq = a.Seq
@@ -66,7 +66,7 @@ func countsAnew(a *spec.Action, last uint64) bool {
 func (l *lines) mayLackTail(a *spec.Action) bool {
 	w := l.writer(a.Server)
 	showsDisk := a.Kind == spec.Restart || a.Kind == spec.BecomeFollower
-	return w.anew && w.readsBack == a.Ref && showsDisk
+	return w.countsAnew && w.readsBack == a.Ref && showsDisk
 }
 
 // enoughLate is how many consecutive lines must go back in time before we blame the one stamp before them instead.
@@ -80,22 +80,22 @@ func (l *lines) checkTime(w *writer, a *spec.Action) bool {
 			w.before = w.seq
 		}
 		w.seq = a.Seq
-		w.early = 0
+		w.lateInOrder = 0
 		l.tallies[timeRule].Verified++
 		return true
 	}
 	w.gap = true
 	w.steady = nil
 	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
-	if a.Seq < w.before || w.early > 0 && a.Seq < w.late { // older than 10, or than the previous late line
-		w.early = 0
+	if a.Seq < w.before || w.lateInOrder > 0 && a.Seq < w.late { // older than 10, or than the previous late line
+		w.lateInOrder = 0
 	} else {
-		w.early++
+		w.lateInOrder++
 	}
 	l.noteLate(w, a.Seq)
-	if w.early == enoughLate {
+	if w.lateInOrder == enoughLate {
 		w.seq = a.Seq
-		w.early = 0
+		w.lateInOrder = 0
 		return true
 	}
 	l.flaw(timeRule, inServer, "this line of server %s is older than the one before it and was skipped: it is repeated or late, or the clock was set back",
@@ -107,8 +107,8 @@ func (l *lines) checkTime(w *writer, a *spec.Action) bool {
 // alternate.
 func (l *lines) noteLate(w *writer, seq uint64) {
 	// In 50, 7, 51, 8, the late lines rise (7, 8), and so do the others (50, 51). That is one turn.
-	lateLinesRise := seq >= w.late && seq < w.over
-	otherLinesRise := w.over < w.seq
+	lateLinesRise := seq >= w.late && seq < w.seqAtLateLine
+	otherLinesRise := w.seqAtLateLine < w.seq
 	if lateLinesRise && otherLinesRise {
 		l.signs.turns++
 		if l.signs.turns == enoughTurns {
@@ -116,5 +116,5 @@ func (l *lines) noteLate(w *writer, seq uint64) {
 		}
 	}
 	w.late = seq
-	w.over = w.seq
+	w.seqAtLateLine = w.seq
 }

@@ -18,22 +18,22 @@ func (l *lines) countFalls(w *writer, was *shownState) {
 	case (w.counts || isMergedByTime) && !l.looksForMixture(): // the order is certain, so the server itself has gone back
 		return
 	case w.at.term < was.term:
-		l.fell++
+		l.falls++
 		l.noteFallBack()
 	case w.at.term == was.term && w.at.commit < was.commit:
-		l.fell++
+		l.falls++
 	case w.at.term > was.term || w.at.commit > was.commit:
-		w.rose++
+		w.rises++
 		return
 	}
-	if l.fell < onlyFalls {
+	if l.falls < onlyFalls {
 		return
 	}
 	rose := 0
 	for _, w := range l.writers {
-		rose += w.rose
+		rose += w.rises
 	}
-	if l.fell > onlyFalls*rose {
+	if l.falls > onlyFalls*rose {
 		l.reportMisordered("the lines are in reverse order: terms, commit indexes and log indexes keep falling")
 	}
 }
@@ -50,7 +50,7 @@ type seam struct {
 func (l *lines) noteFallBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
-	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting { // a majority, and at least two servers
+	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.serversWithLines { // a majority, and at least two servers
 		b := l.reportMisordered("older lines come after newer ones: one server after another falls back to an earlier term, " +
 			"and none continues where it was")
 		if b != nil { // a second cluster that lags behind looks the same
@@ -61,8 +61,8 @@ func (l *lines) noteFallBack() {
 
 // dismissSeam dismisses a suspected seam if a server continues normally across it.
 func (l *lines) dismissSeam(w *writer, a *spec.Action) {
-	// A server that has just restarted (fresh) continues nothing.
-	if (a.Before.Has|a.After.Has)&spec.HasTerm != 0 && !w.fresh && !l.seam.fallen.Has(a.Server) {
+	// A server that has just restarted continues nothing.
+	if (a.Before.Has|a.After.Has)&spec.HasTerm != 0 && !w.isStarting && !l.seam.fallen.Has(a.Server) {
 		l.seam = seam{}
 	}
 }

@@ -47,7 +47,7 @@ func (s *Summary) answersQuestion(groups []*trial) bool {
 func (d decisions) showElection(groups []*trial) bool {
 	byVotes := d.aboutEach(ruletopic.Leaders, ruletopic.Votes)
 	byTransitions := d.about(ruletopic.Transitions) && slices.ContainsFunc(groups, func(t *trial) bool {
-		return majoritySawElection(t.first.Elections, t.lines.acting, t.group.Servers())
+		return majoritySawElection(t.first.Elections, t.lines.serversWithLines, t.group.Servers())
 	})
 	return byVotes || byTransitions
 }

@@ -163,7 +163,7 @@ func (c *Checker) Finish() *Summary {
 		s.Unseen = unseen(s.Coverage, live, c.groups.Rows != nil)
 		s.coverTopics(live)
 	}
-	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {
+	if slices.ContainsFunc(live, func(t *trial) bool { return t.hasOnlyCalls }) {
 		s.coverCalls()
 	}
 	s.coverInvariants()
@@ -247,11 +247,11 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	t.coverUnfetched(s)
 	t.noteUnproved(s)
 	t.noteStates(s)
-	if t.calls || t.besideCalls {
+	if t.hasOnlyCalls || t.hasStepsAndCalls {
 		t.noteCalls(s)
 	}
 	switch {
-	case t.calls, !t.group.Recorded && !t.group.OfStates, t.accused == aboutTrace:
+	case t.hasOnlyCalls, !t.group.Recorded && !t.group.OfStates, t.strongestFinding == aboutTrace:
 	case len(t.history.actions) > 0 && t.lines.guesses() == nil:
 		c.noteProfile(t, s)
 	}
@@ -269,7 +269,7 @@ func (c *Checker) cover(s *Summary, live []*trial, shows spec.Facts) (verified u
 		}
 		cov := Coverage{Rule: r, Broken: c.quality[r], Missing: r.Needs &^ shows}
 		for _, t := range live {
-			if t.calls || t.hasCalls() && slices.Contains(msgcheck.Rules, r) {
+			if t.hasOnlyCalls || t.hasCalls() && slices.Contains(msgcheck.Rules, r) {
 				cov.Missing = 0 // the message check needs no state
 			}
 			n := t.tally(r)
@@ -322,7 +322,7 @@ func (c *Checker) settle(s *Summary) {
 			}
 			isWithdrawnByGuess := f.Withdrawn && t.lines.guesses() != nil
 			restsOnRows := t.rows != nil && f.RestsOn != nil
-			restsOnStates := t.group.OfStates && f.RestsOn != nil && f.strength > ifOnce
+			restsOnStates := t.group.OfStates && f.RestsOn != nil && f.strength > inDoubt
 			if isWithdrawnByGuess || restsOnRows || restsOnStates {
 				f.Missing = spec.Mark{}
 				f.Unless = f.RestsOn[0].Unless
@@ -347,7 +347,7 @@ func (t *trial) hasUserSpec() bool {
 
 // judged reports whether a rule applies to any of the groups. Without groups, Raft's rules apply.
 func judged(r *spec.Rule, live []*trial) bool {
-	ofSteps := func(t *trial) bool { return !t.calls }
+	ofSteps := func(t *trial) bool { return !t.hasOnlyCalls }
 	if len(live) > 0 && !slices.ContainsFunc(live, ofSteps) {
 		return slices.Contains(msgcheck.Rules, r) || slices.Contains(rulesOfReplicas, r)
 	}

@@ -18,7 +18,7 @@ func (t *trial) tally(r *spec.Rule) spec.Tally {
 	ofCalls := t.callTally(r)
 	// States and calls show the same steps. If either has decided them all, it does not matter what the other had to assume.
 	decidedEachStep := func(n spec.Tally) bool { return n.Verified > 0 && n.Assumed == 0 }
-	if t.besideCalls && (decidedEachStep(n) || decidedEachStep(ofCalls)) {
+	if t.hasStepsAndCalls && (decidedEachStep(n) || decidedEachStep(ofCalls)) {
 		n.Assumed, ofCalls.Assumed = 0, 0
 	}
 	n.Verified += ofCalls.Verified

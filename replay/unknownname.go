@@ -39,12 +39,12 @@ func (l *lines) dropPeerlessMessage(w *writer, a *spec.Action) {
 	a.Message = spec.Message{}
 	l.lost = true
 	w.gap = true
-	l.calm = false
+	l.allowsFastPath = false
 }
 
 // isServer reports whether a name is known to be that of a server.
 func (l *lines) isServer(w *writer, id spec.ID) bool {
-	w.known = w.known || w.acts || l.group.Configured(id)
+	w.known = w.known || w.hasLines || l.group.Configured(id)
 	return w.known
 }
 
@@ -125,11 +125,11 @@ func (l *lines) isMistake(u *unknownName) bool {
 // neverAddressed returns a declared server that acts and that no message names. Its peers must have another name for it. In the
 // file of a single server, no peer has lines that could name it.
 func (l *lines) neverAddressed() spec.ID {
-	if l.acting < 2 {
+	if l.serversWithLines < 2 {
 		return spec.Nil
 	}
 	for id, w := range l.writers {
-		if w.acts && !w.named && l.group.Configured(spec.ID(id)) {
+		if w.hasLines && !w.named && l.group.Configured(spec.ID(id)) {
 			return spec.ID(id)
 		}
 	}

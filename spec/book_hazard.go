@@ -15,7 +15,7 @@ type Hazard struct {
 
 // noteHazard records a hazard of the current line, unless that line breaks a rule.
 func (m *Machine) noteHazard(name, format string, args ...any) {
-	if m.quiet {
+	if m.lineHasFinding {
 		return
 	}
 	if i := slices.IndexFunc(m.Hazards, func(h Hazard) bool { return h.Name == name }); i >= 0 {

@@ -38,10 +38,10 @@ func (m *Machine) broken(r *Rule, s *server) *Breach {
 }
 
 // endChecks accepts the other claims of a line that has broken a rule, unless the user will not see that breach.
-func (m *Machine) endChecks(ruleID string) { m.quiet = m.quiet || !m.Hidden[ruleID] }
+func (m *Machine) endChecks(ruleID string) { m.lineHasFinding = m.lineHasFinding || !m.Hidden[ruleID] }
 
 // isFaulty reports whether the line has broken a rule, even a hidden one.
-func (m *Machine) isFaulty() bool { return m.quiet || len(m.Breaches) > 0 }
+func (m *Machine) isFaulty() bool { return m.lineHasFinding || len(m.Breaches) > 0 }
 
 // finish completes a breach. what describes the current line. fields are highlighted, and the lines that last set
 // them are added as evidence.
@@ -108,7 +108,7 @@ func (m *Machine) Before(id ID) string {
 	}
 	c := m.State(id)
 	if m.action != nil && id == m.action.Server {
-		c = m.was
+		c = m.stateBefore
 	}
 	text := "server " + m.Name(id) + ": " + c.Role.String()
 	add := func(f StateFields, name, value string) {

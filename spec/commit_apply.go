@@ -8,7 +8,7 @@ package spec
 func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	a := m.action
 	// A commit index from before the step is out of date if the step itself can raise it.
-	stepMayCommit := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot)
+	stepMayCommit := m.showedStateBefore && (a.Kind == Receive || a.Kind == InstallSnapshot)
 	switch {
 	case n <= s.commit.Lo.N:
 		return Holds
@@ -72,7 +72,7 @@ func (m *Machine) apply(s *server, a *Action) {
 			m.checkAppliesLogged(s, t, f.Hash)
 		}
 	}
-	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet { // without its term, the entry cannot be looked up
+	if len(a.Entries) > 0 && t.Run != 0 && !m.lineHasFinding { // without its term, the entry cannot be looked up
 		m.checkAppliesKind(s, t, &a.Entries[0])
 	}
 	m.AddFact(&f)
@@ -80,7 +80,7 @@ func (m *Machine) apply(s *server, a *Action) {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
 	}
 	s.applied = exactly(a.Index, m.by)
-	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By) // it may load a received snapshot at any time
+	s.applied.upTo(s.snapshot.pendingIndex.N, s.snapshot.pendingIndex.By) // it may load a received snapshot at any time
 }
 
 // checkAppliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety
@@ -150,7 +150,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 		m.checkRestsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
-	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By) // it may load a received snapshot at any time
+	s.applied.upTo(s.snapshot.pendingIndex.N, s.snapshot.pendingIndex.By) // it may load a received snapshot at any time
 }
 
 // mayHaveForgottenCommit reports whether a restart without a line may have left the commit index of s below n, where
@@ -192,7 +192,7 @@ func (m *Machine) replayClientReply(s *server, a *Action) {
 		if l, one := s.logs.one(); termLacksEntry && one && a.Index <= l.End {
 			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
 		}
-		if t.Run == 0 && !m.quiet { // this line is the first to show an entry of that term
+		if t.Run == 0 && !m.lineHasFinding { // this line is the first to show an entry of that term
 			t = m.recordEntry(a.Index, a.Term)
 		}
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})
@@ -236,5 +236,5 @@ func (s *server) commitLeftOpen() bool {
 	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.commitLimitTerm < s.term.Lo.N
 	sameVoters := s.configSince.Ref < by.Ref
 	openedByThat := s.commit.open() && byRequest && ofEarlierLeader
-	return openedByThat && sameVoters && !s.anyRequest
+	return openedByThat && sameVoters && !s.hasUnseenRequests
 }

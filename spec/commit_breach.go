@@ -14,7 +14,7 @@ func (m *Machine) reportUncountedCommit(s *server, n uint64) {
 	rule := CommitQuorum
 	// In a recording of states, a follower that had an entry before the election acknowledges it without a new line.
 	needsNoNewState := m.Group.OfStates && n < m.firstIndexOfOwnTerm(s)
-	majorityMayBeUnseen := s.anyAnswer || needsNoNewState
+	majorityMayBeUnseen := s.hasUnseenAnswers || needsNoNewState
 	// If a majority has the entry, the fault must be its term: Figure 8 of the paper.
 	if config != nil && config.Quorum(held) || majorityMayBeUnseen {
 		rule = CommitCurrentTerm

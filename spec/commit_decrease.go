@@ -52,12 +52,12 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 		return false
 	}
 	countedAgain := m.mayCountAgain(s) && n >= max(m.firstIndexOfOwnTerm(s), 1) // a count always ends at an entry of its own term
-	return n >= s.commitFall.floor || s.anyRequest || countedAgain
+	return n >= s.commitFall.floor || s.hasUnseenRequests || countedAgain
 }
 
 // mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
 func (m *Machine) mayCountAgain(s *server) bool {
-	mayHaveLateAnswer := s.answeredLate() || s.anyAnswer
+	mayHaveLateAnswer := s.answeredLate() || s.hasUnseenAnswers
 	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && mayHaveLateAnswer
 }
 

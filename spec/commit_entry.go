@@ -38,7 +38,7 @@ func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final 
 		m.checkCommitsSameEntry(s, n)
 	}
 	// Followers mostly repeat what the last fact has said. Only a leader's own decision is always news.
-	lastFact := &m.stated
+	lastFact := &m.lastCommitFact
 	repeats := at.Run == lastFact.run && n <= lastFact.index && term >= lastFact.term
 	if !repeats || leads && !final {
 		*lastFact = commitment{index: n, term: term, run: at.Run}
@@ -53,7 +53,7 @@ func (m *Machine) checkFollowsLeader(s *server, n uint64, at Tip) {
 	}
 	mayBeFromOtherLeader := n <= s.formerCommitLimit || // an earlier leader had allowed n
 		!s.term.is(s.commitLimitTerm) || // the latest leader that s has heard may be of another term
-		s.anyRequest // a request may have arrived without a line
+		s.hasUnseenRequests // a request may have arrived without a line
 	if mayBeFromOtherLeader {
 		m.checkCommitsSameEntry(s, n)
 		return
@@ -73,7 +73,7 @@ func (m *Machine) checkFollowsLeader(s *server, n uint64, at Tip) {
 func (m *Machine) checkCommitsSameEntry(s *server, n uint64) {
 	rule, since := commitKeepsItsLog, "it had that commit index before its restart"
 	switch {
-	case s.commitTerm == 0 || s.anyRequest || n <= s.commitFromVotes: // it is not known whose log n refers to
+	case s.commitTerm == 0 || s.hasUnseenRequests || n <= s.commitFromVotes: // it is not known whose log n refers to
 		return
 	case m.Group.Implied&ImpliedRequests != 0: // its present leader may have told it without a line
 		return
@@ -102,7 +102,7 @@ func (m *Machine) checkCommitsSameEntry(s *server, n uint64) {
 
 // checkCommitsWithinRequest records a hazard if only a request that ends before n lets follower s commit n.
 func (m *Machine) checkCommitsWithinRequest(s *server, n uint64) {
-	if !m.Group.Profile.CommitsPastRequest || s.anyRequest || s.commitTerm == 0 {
+	if !m.Group.Profile.CommitsPastRequest || s.hasUnseenRequests || s.commitTerm == 0 {
 		return
 	}
 	mostByPaper := max(s.matchedCommit, s.commitBeforeRestart) // Figure 2 stops at the last entry of each request

@@ -18,7 +18,7 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 	if l, one := s.logs.one(); one && l.End < first && s.logShownAt == m.ref {
 		return Fails // it has no entry of its own term yet
 	}
-	if s.anyAnswer { // acknowledgements may have arrived without lines
+	if s.hasUnseenAnswers { // acknowledgements may have arrived without lines
 		return Unknown
 	}
 	if e := m.changeWithoutQuorum(s, s.holders); e != nil && e.tip.Index <= n { // the voters from before e must agree too
@@ -81,7 +81,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 		m.countBy(s, c, min(limit, m.lastOneBehind(s, c)))
 		return false
 	}
-	if s.anyAnswer || m.anyConfigInForce(s, countBy) != Fails {
+	if s.hasUnseenAnswers || m.anyConfigInForce(s, countBy) != Fails {
 		s.allowCountedCommit(Any, m.by)
 		s.noteOthersHold(Any)
 	}

@@ -81,7 +81,7 @@ func (m *Machine) read(s *server, a *Action) {
 	if !known {
 		m.noteAssumption("fresh-reads")
 	}
-	if !m.quiet { // a faulty answer demands nothing of later reads
+	if !m.lineHasFinding { // a faulty answer demands nothing of later reads
 		m.reads.answered.raise(a.Index, m.by)
 	}
 }

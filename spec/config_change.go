@@ -80,7 +80,7 @@ func (m *Machine) leaveConfig(s *server) {
 // theirs.
 func (m *Machine) followConfig(s *server) {
 	// The log decides only if configurations take effect when they are written, and this line shows none itself.
-	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.shows(HasConfig) {
+	if len(m.configEntries) == 0 || m.Group.Profile.ConfigOnApply || m.action.shows(HasConfig) {
 		return
 	}
 	e, has := m.latestConfigEntry(s)
@@ -119,8 +119,8 @@ func (m *Machine) checkFollowsByStep(s *server, old, next *Config, isDirect bool
 // possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
 func (m *Machine) mayHaveSkippedConfigs(s *server, c *State) bool {
 	switch {
-	case s.snapshot.offered.Type != NoMessage, // a snapshot may cover several changes
-		s.anyRequest, m.electionsOnly(), // entries may have arrived without a line
+	case s.snapshot.lastReceived.Type != NoMessage, // a snapshot may cover several changes
+		s.hasUnseenRequests, m.electionsOnly(), // entries may have arrived without a line
 		s.configLags: // it may catch up with its log in one step
 		return true
 	case m.lineIsState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
@@ -193,7 +193,7 @@ func (m *Machine) anyConfigInForce(s *server, passes func(*Config) bool) Truth {
 // another.
 func (m *Machine) showsOwnConfig() bool {
 	a := m.action
-	beforeStep := m.between && a.Before.Has&HasConfig != 0
+	beforeStep := m.showedStateBefore && a.Before.Has&HasConfig != 0
 	atElection := a.Kind == BecomeLeader && a.After.Has&HasConfig != 0
 	return beforeStep || atElection
 }

@@ -36,10 +36,10 @@ const maxConfigEntries = 32
 
 // noteConfigEntry records the configuration of an entry, unless that entry is known.
 func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
-	// m.changes is sorted, the highest index first.
+	// m.configEntries is sorted, the highest index first.
 	i := 0
-	for ; i < len(m.changes) && m.changes[i].tip.Index >= t.Index; i++ {
-		if m.changes[i].tip == t {
+	for ; i < len(m.configEntries) && m.configEntries[i].tip.Index >= t.Index; i++ {
+		if m.configEntries[i].tip == t {
 			return
 		}
 	}
@@ -47,13 +47,13 @@ func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
 	if a := m.action; a != nil && (a.Kind == ChangeConfiguration || a.Kind == ClientRequest) { // a leader creates the entry now
 		e.before = m.server(by).configs[beforeLine]
 	}
-	m.changes = slices.Insert(m.changes, i, e)
-	m.changes = m.changes[:min(len(m.changes), maxConfigEntries)]
+	m.configEntries = slices.Insert(m.configEntries, i, e)
+	m.configEntries = m.configEntries[:min(len(m.configEntries), maxConfigEntries)]
 }
 
 // latestConfigEntry returns the last configuration entry that may be in the log of s, and whether it is there.
 func (m *Machine) latestConfigEntry(s *server) (configEntry, Truth) {
-	for i, e := range m.changes {
+	for i, e := range m.configEntries {
 		if i == maxConfigEntries-1 { // this one stands for all that are forgotten
 			return e, Unknown
 		}
@@ -67,7 +67,7 @@ func (m *Machine) latestConfigEntry(s *server) (configEntry, Truth) {
 // firstWithVoters returns the entry that brought the voters of e into the log of s. The entries since have only changed
 // learners. It returns nil if that entry may be older than the trace.
 func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
-	for _, older := range m.changes {
+	for _, older := range m.configEntries {
 		if older.tip.Index >= e.tip.Index || m.mayHold(s, older.tip) == Fails {
 			continue
 		}

@@ -8,8 +8,8 @@ import "slices"
 // A trace rarely shows the kind of every entry. So a log has an opaque prefix, which may hide configurations, and a rest in which
 // all are known. The server's base configuration, s.founding, stands for that prefix, and counts until a known entry replaces it.
 //
-// Each term's [Run] has the borders: the kinds of the entries after untold, up to told, are known. If a trace begins with a leader
-// that wins with 5 entries and then appends the commands 6 and 7, untold is 5 and told is 7.
+// Each term's [Run] has the borders: kindsShownAfter and kindsShownUpTo. If a trace begins with a leader
+// that wins with 5 entries and then appends the commands 6 and 7, they are 5 and 7.
 
 // founding is the base configuration of a server: the one before the entries whose kinds are known.
 type founding struct {
@@ -20,10 +20,10 @@ type founding struct {
 
 // watchRun notes that the trace shows the term of a new leader from its beginning. log is the log of that leader.
 func (m *Machine) watchRun(id RunID, log Tip) {
-	if r := m.Lineage.Run(id); id != 0 && !r.watched {
-		r.untold = m.opaquePrefix(log)
-		r.told = log.Index
-		r.watched = true
+	if r := m.Lineage.Run(id); id != 0 && !r.isElectionShown {
+		r.kindsShownAfter = m.opaquePrefix(log)
+		r.kindsShownUpTo = log.Index
+		r.isElectionShown = true
 	}
 }
 
@@ -37,13 +37,13 @@ func (m *Machine) noteEntryKind(e *Entry) {
 	}
 	r := m.Lineage.Run(id)
 	switch {
-	case !placed || !r.watched || e.Index <= r.told: // it cannot extend the known entries
-	case e.Kind != UnknownEntry && e.Index == r.told+1: // it comes right after them
-		r.told = e.Index
+	case !placed || !r.isElectionShown || e.Index <= r.kindsShownUpTo: // it cannot extend the known entries
+	case e.Kind != UnknownEntry && e.Index == r.kindsShownUpTo+1: // it comes right after them
+		r.kindsShownUpTo = e.Index
 	case m.lineIsState: // a state shows only the last entries, so the skipped ones become opaque
-		r.untold, r.told = e.Index-1, e.Index
+		r.kindsShownAfter, r.kindsShownUpTo = e.Index-1, e.Index
 	case m.promisesChanges(): // a configuration among the skipped entries would have had a line
-		r.told = e.Index
+		r.kindsShownUpTo = e.Index
 		r.byPromise = true
 	}
 }
@@ -59,22 +59,22 @@ func (m *Machine) promisesProposedChanges() bool {
 
 // opaquePrefix returns the highest index of a log that may hold a configuration which no line has shown; 0 if there is none.
 func (m *Machine) opaquePrefix(log Tip) uint64 {
-	if r := m.Lineage.Run(log.Run); r.watched && log.Index <= r.told {
-		return min(r.untold, log.Index)
+	if r := m.Lineage.Run(log.Run); r.isElectionShown && log.Index <= r.kindsShownUpTo {
+		return min(r.kindsShownAfter, log.Index)
 	}
 	return log.Index
 }
 
 // checkConfigHasCause checks the configuration that a line shows against the log of s.
 func (m *Machine) checkConfigHasCause(s *server, c *State) {
-	if m.Group.Profile.UncheckedConfigs || m.quiet || m.electorate.hasChanged() {
+	if m.Group.Profile.UncheckedConfigs || m.lineHasFinding || m.electorate.hasChanged() {
 		return
 	}
 	l, one := s.logs.one()
 	logIsShown := c.Has&HasLastIndex != 0 && one && l.isFullyKnown()
 	// The fast path, for nearly every line of etcd's raft: no entry is known, and the configuration stays.
 	isUnchanged := logIsShown && s.founding.config == c.Config && s.configSince.Ref != m.ref
-	knowsNoEntry := len(m.changes) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
+	knowsNoEntry := len(m.configEntries) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
 	if isUnchanged && m.Group.Profile.ConfigOnApply && knowsNoEntry {
 		s.founding.tip, s.founding.by, s.unexplainedConfig = l.Base, m.by, Mark{}
 		m.decideConfigFromLog(s, Unknown, m.by)
@@ -131,7 +131,7 @@ func (m *Machine) checkDeferredConfig(s *server) {
 	if config == 0 || hasCause || s.snapshot.loading { // a snapshot brings its own configuration
 		return
 	}
-	if s.founding.config == 0 && len(m.changes) == 0 && m.opaquePrefix(l.Base) == 0 { // no entry can have brought it, so s began with it
+	if s.founding.config == 0 && len(m.configEntries) == 0 && m.opaquePrefix(l.Base) == 0 { // no entry can have brought it, so s began with it
 		m.setBaseConfig(s, l.Base, by)
 		return
 	}
@@ -140,7 +140,7 @@ func (m *Machine) checkDeferredConfig(s *server) {
 
 // hasEntryFor reports whether an entry of any log has the voters of a configuration.
 func (m *Machine) hasEntryFor(c ConfigID) bool {
-	return slices.ContainsFunc(m.changes, func(e configEntry) bool { return m.sameVoters(e.config, c) })
+	return slices.ContainsFunc(m.configEntries, func(e configEntry) bool { return m.sameVoters(e.config, c) })
 }
 
 // setBaseConfig lets the present configuration of s stand for the opaque prefix of its log, unless a configuration entry follows that
@@ -171,8 +171,8 @@ func (m *Machine) configsAfter(log Tip, index uint64) (entries []configEntry, al
 // lastConfigAfter searches the configuration entries of a log after an index, from the last one back. If it finds none that is
 // wanted, all says whether it has seen all of them.
 func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEntry) bool) (found *configEntry, all bool) {
-	for i := range m.changes {
-		e := &m.changes[i]
+	for i := range m.configEntries {
+		e := &m.configEntries[i]
 		if e.tip.Index <= index {
 			return nil, true
 		}
@@ -184,7 +184,7 @@ func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEn
 			return e, false
 		}
 	}
-	return nil, len(m.changes) < maxConfigEntries // a full list may have dropped some
+	return nil, len(m.configEntries) < maxConfigEntries // a full list may have dropped some
 }
 
 // entryForConfig searches a log after an index for the entry that decides whether a server may use configuration c. That is the
@@ -232,7 +232,7 @@ func (m *Machine) cameWithSnapshot(s *server, c ConfigID) Truth {
 
 // decideConfigFromLog counts whether the log of s explains its configuration, and reports it if not. by is the line that showed it.
 func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
-	if truth != Fails && len(m.changes) == 0 && s.configWas == 0 {
+	if truth != Fails && len(m.configEntries) == 0 && s.configWas == 0 {
 		return // members that never change give the rule nothing to check
 	}
 	b := m.breaks(configFromLog, s, truth)
@@ -263,20 +263,20 @@ func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
 func (m *Machine) checkKeepsKind(s *server, e *Entry, t Tip) {
 	// A program may know the voters of an entry only once it has applied that, so a state need not show them.
 	isChange := func(c configEntry) bool { return c.tip == t }
-	stateMayOmitVoters := m.lineIsState && (e.Config == 0 || !slices.ContainsFunc(m.changes, isChange))
+	stateMayOmitVoters := m.lineIsState && (e.Config == 0 || !slices.ContainsFunc(m.configEntries, isChange))
 	if e.Kind == UnknownEntry || stateMayOmitVoters {
 		return
 	}
-	i := slices.IndexFunc(m.changes, isChange)
+	i := slices.IndexFunc(m.configEntries, isChange)
 	r := m.Lineage.Run(t.Run)
-	isNoKnownChange := i < 0 && len(m.changes) < maxConfigEntries // a full list may have dropped it
-	kindsWereShown := r.watched && !r.byPromise
-	isAmongShown := r.Low <= t.Index && t.Index <= r.told
+	isNoKnownChange := i < 0 && len(m.configEntries) < maxConfigEntries // a full list may have dropped it
+	kindsWereShown := r.isElectionShown && !r.byPromise
+	isAmongShown := r.Low <= t.Index && t.Index <= r.kindsShownUpTo
 	wasShownAsCommand := isNoKnownChange && kindsWereShown && isAmongShown
 	switch {
 	case i >= 0 && e.Kind != Configuration, // it was shown as a configuration before
-		i >= 0 && e.Config != 0 && !m.sameVoters(m.changes[i].config, e.Config):
-		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.changes[i].by, Tip: t, Index: t.Index, Earlier: m.changes[i].ref})
+		i >= 0 && e.Config != 0 && !m.sameVoters(m.configEntries[i].config, e.Config):
+		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.configEntries[i].by, Tip: t, Index: t.Index, Earlier: m.configEntries[i].ref})
 	case wasShownAsCommand && e.Kind == Configuration:
 		m.AddFact(&Fact{Kind: Content, Server: s.id, Tip: t, Index: t.Index})
 	}

@@ -90,7 +90,7 @@ func (m *Machine) unappliedChanges(s *server, log Tip, c *Config) (changes []con
 // checkCountsOneBehind checks that s, which counts a quorum for its log up to an index, has applied all changes in that part but one.
 // It skips a server that has just applied a configuration which no line has shown yet.
 func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
-	if len(m.changes) < 2 || !m.Group.Profile.ConfigOnApply || s.configAppliedAt != 0 {
+	if len(m.configEntries) < 2 || !m.Group.Profile.ConfigOnApply || s.configAppliedAt != 0 {
 		return
 	}
 	log, known := m.entryAt(s, index)

@@ -109,11 +109,11 @@ func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
 
 // entryAfter returns the first entry with configuration c after an index, or nil if that is not known.
 func (m *Machine) entryAfter(index uint64, c ConfigID) (first *configEntry) {
-	if index == 0 || len(m.changes) == maxConfigEntries { // a full list may have dropped the entry
+	if index == 0 || len(m.configEntries) == maxConfigEntries { // a full list may have dropped the entry
 		return nil
 	}
-	for i := range m.changes {
-		if e := &m.changes[i]; e.tip.Index > index && e.config == c {
+	for i := range m.configEntries {
+		if e := &m.configEntries[i]; e.tip.Index > index && e.config == c {
 			first = e // the highest index comes first, so the last match wins
 		}
 	}

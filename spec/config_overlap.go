@@ -75,8 +75,8 @@ func (m *Machine) checkEmptyReturn(s *server, c *State) {
 	// Look for a removal of s that may be committed. Within one log, only the last removal counts.
 	var removal *configEntry
 	truth := Unknown
-	for i := range m.changes {
-		e := &m.changes[i]
+	for i := range m.configEntries {
+		e := &m.configEntries[i]
 		before := m.Group.ConfigOf(e.before)
 		isOlder := removal != nil && m.Lineage.Same(removal.tip, e.tip, e.tip.Index) == Holds
 		removesServer := before != nil && before.IsVoter(s.id) && !m.Group.ConfigOf(e.config).IsVoter(s.id)
@@ -128,8 +128,8 @@ func (m *Machine) seesEveryCommit() bool {
 
 // committedAnywhere reports whether some server has committed the entry t.
 func (m *Machine) committedAnywhere(t Tip) Truth {
-	if t.Index <= m.stated.index { // the last known commit reaches that far, so its log decides
-		return m.Lineage.Same(Tip{m.stated.index, m.stated.run}, t, t.Index)
+	if t.Index <= m.lastCommitFact.index { // the last known commit reaches that far, so its log decides
+		return m.Lineage.Same(Tip{m.lastCommitFact.index, m.lastCommitFact.run}, t, t.Index)
 	}
 	mayHaveCommitted := func(s *server) bool {
 		if s == nil || m.mayHold(s, t) == Fails {
@@ -146,8 +146,8 @@ func (m *Machine) changeWithoutQuorum(s *server, agree func(index uint64) Set) *
 	if !m.Group.Profile.UncheckedConfigs {
 		return nil
 	}
-	for i := range slices.Backward(m.changes) {
-		e := &m.changes[i]
+	for i := range slices.Backward(m.configEntries) {
+		e := &m.configEntries[i]
 		isActive := e.before != 0 && e.tip.Index > s.commit.Hi.N && m.mayHold(s, e.tip) == Holds
 		if isActive && !m.Group.ConfigOf(e.before).Quorum(agree(e.tip.Index)) {
 			return e

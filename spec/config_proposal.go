@@ -172,11 +172,11 @@ func (m *Machine) rivalChange(s *server, next *Config) *configEntry {
 	if first := m.firstIndexOfOwnTerm(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
 		return nil
 	}
-	for i := range m.changes {
-		e := &m.changes[i]
+	for i := range m.configEntries {
+		e := &m.configEntries[i]
 		term, _ := m.Lineage.Term(e.tip)
 		// A commit at its index, or of a later term, may keep the holders of e from winning.
-		isOutdated := e.tip.Index <= m.MaxCommit || m.Lineage.Run(m.stated.run).Term > term
+		isOutdated := e.tip.Index <= m.MaxCommit || m.Lineage.Run(m.lastCommitFact.run).Term > term
 		isRival := m.sameVoters(e.before, s.config()) && term < s.term.Lo.N && m.mayHold(s, e.tip) == Fails
 		if isRival && !isOutdated && singleStep(m.Group.ConfigOf(e.config), next) == Fails {
 			return e

@@ -66,10 +66,27 @@
 //	m.seesReceipts()       Does each message that arrives have a line, at one end or the other?
 //	m.impliesMessages()    Does the program leave some messages unlogged, so that the machine supplies them?
 //	m.isOrderedRun()       Is such a trace also a whole run in one file, with no line lost? Then causes precede effects.
+//	m.implies(kind)        Is this kind of message among those that the machine supplies?
+//	m.allShown()           Does each server that a line names have lines of its own?
+//	m.electionsOnly()      May the trace leave out all of replication?
+//	m.Group.Complete       Has the user said that no line was lost?
 //	m.Group.Recorded       Was the recorder written for tracecheck?
 //	m.isOwnTrace()         Is it Recorded, or are messages implied? Then the user chose its lines, unlike a production log's.
 //	m.Group.OfStates       Are some lines of the trace states that name no step?
 //	m.lineIsState          Is the current line a state, in a recording with one after each step (states.go)?
+//
+// # The form of a guard
+//
+//	if b := m.breaks(Contiguous, s, truth.unless(mayLackLines)); b != nil {
+//		b.Message = sprintf("server %s wrote entry %d; …", m.Name(s.id), m.written(index))
+//		m.finish(b, …)
+//	}
+//
+// unless turns Fails into Unknown if its argument is true. breaks counts the outcome for the report, and returns a breach if it is Fails.
+// broken is breaks for a rule that has surely failed, and decide only counts. written gives an index as the trace counts.
+//
+// A line breaks at most one guard, not counting those that the user hides. The machine then adopts the line's values, so that one fault
+// gives one finding.
 //
 // # Conventions
 //

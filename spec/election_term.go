@@ -66,7 +66,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 // reportLowTerm reports a term below the current term of s, or below the term proven to be on its disk.
 func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 	switch {
-	case m.quiet: // the line already has a finding
+	case m.lineHasFinding:
 	case !s.storedTermUnknown: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		m.endChecks("I06")
@@ -116,7 +116,7 @@ func (m *Machine) enter(s *server, term uint64) {
 	if hadKnownTerm && term > s.term.Lo.N && len(s.leaderRequests.of) > 0 {
 		s.logs = m.logsAfterPending(s) // until now it may have acted on what it had received
 	}
-	if hadKnownTerm && !s.storedTermUnknown && !m.quiet {
+	if hadKnownTerm && !s.storedTermUnknown && !m.lineHasFinding {
 		// reportLowTerm reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
@@ -127,7 +127,7 @@ func (m *Machine) enter(s *server, term uint64) {
 
 	// Begin the new term.
 	m.MaxTerm = max(m.MaxTerm, term)
-	m.begun = max(m.begun, term)
+	m.highestTerm = max(m.highestTerm, term)
 	s.term.set(term, m.by)
 	m.setRolesIn(s, hadKnownTerm || s.storedTermUnknown)
 	s.useAnswersOf(term)
@@ -137,7 +137,7 @@ func (m *Machine) enter(s *server, term uint64) {
 	m.allowDroppingUnsigned(s)
 	enteredUnseen := !hadKnownTerm && !s.storedTermUnknown
 	termlessAnswers := s.highestTermReceived.N == Any // see [Machine.receiveWithoutTerm]
-	s.anyAnswer = enteredUnseen || termlessAnswers || !m.seesReceipts()
+	s.hasUnseenAnswers = enteredUnseen || termlessAnswers || !m.seesReceipts()
 	m.setVotesIn(s, hadKnownTerm)
 }
 
@@ -153,7 +153,7 @@ func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 		s.roles = everyRole &^ only(Leader)
 		s.role = UnknownRole
 	}
-	if !hadKnownTerm || s.anyAnswer && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
+	if !hadKnownTerm || s.hasUnseenAnswers && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
 		s.roles = everyRole
 		s.role = UnknownRole
 	}
@@ -163,7 +163,7 @@ func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 // asked.
 func (m *Machine) setVotesIn(s *server, hadKnownTerm bool) {
 	term := s.term.Lo.N
-	s.vote = Votes{Any: !hadKnownTerm || s.anyRequest || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
+	s.vote = Votes{Any: !hadKnownTerm || s.hasUnseenRequests || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
 	if !m.roleChangesHaveLines() {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}

@@ -25,7 +25,7 @@ const logPlace = MsgLogIndex | MsgLogTerm
 // receiveElectionMessage widens the state of s by a message of an election.
 func (m *Machine) receiveElectionMessage(s *server, msg *Message) {
 	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
-	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown())
+	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.highestTerm || !m.allShown())
 	if msg.updatesTerm() || mayBeOwnTerm {
 		s.highestTermReceived.raise(msg.Term, m.by)
 	}
@@ -41,9 +41,9 @@ func (m *Machine) receiveElectionMessage(s *server, msg *Message) {
 		}
 		// If the answer will have no line, judgeUnsentVote needs to know whether s had to refuse every copy of this request.
 		earlier := s.voteRequests.last(msg.Type, msg.From, msg.Term)
-		mayBeGranted := earlier != nil && !earlier.outranked
+		mayBeGranted := earlier != nil && !earlier.wasBehindOnArrival
 		r := s.voteRequests.add(msg, m.by)
-		r.outranked = m.Group.Profile.VoteAnswersUnsent && !mayBeGranted && !m.mayGrant(s, r)
+		r.wasBehindOnArrival = m.Group.Profile.VoteAnswersUnsent && !mayBeGranted && !m.mayGrant(s, r)
 		// A request for a later term waits in the inbox until s enters that term; see [Machine.setVotesIn].
 		asksNow := msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N
 		if asksNow && s.vote.may(Nil) && m.mayGrant(s, r) {
@@ -71,28 +71,36 @@ func (m *Machine) claimVote(s *server, c *State) {
 		}
 		return
 	}
-	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
-	truth := Is(m.mayHaveVoted(s, candidate))
-	if truth == Fails && m.tryRestartInTerm(s) {
-		truth = Is(m.mayHaveVoted(s, candidate))
-	}
-	switch truth {
-	case Fails:
-		truth = truth.unless(m.tryLaterTerm(s, c))
-	case Holds:
-		if s.vote.Any {
-			truth = Unknown
-		}
-	}
-	if r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N); truth != Fails && r != nil && m.impliesMessages() {
-		m.decide(UpToDate, m.upToDate(s, r).unless(true)) // no line shows the answer, so the vote is counted here
-	}
-	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
-		m.checkVote(s, candidate, s.term.Lo.N, s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N))
-		truth = truth.unless(m.isFaulty() && !m.quiet) // if the user hides that rule, do not report a changed vote instead
+	truth := m.explainVote(s, c)
+	request := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N)
+	switch {
+	case truth != Fails && request != nil && m.impliesMessages():
+		// No line shows the answer, so the rule is counted here. It cannot fail, since the log may have grown after the vote.
+		const mayHaveGrown = true
+		m.decide(UpToDate, m.upToDate(s, request).unless(mayHaveGrown))
+	case truth == Fails && s.vote.may(Nil): // it was free to vote, but not for this candidate
+		m.checkVote(s, candidate, s.term.Lo.N, request)
+		brokeHiddenRule := m.isFaulty() && !m.lineHasFinding
+		truth = truth.unless(brokeHiddenRule) // it has changed no vote, so that must not be reported instead
 	}
 	m.decideVoteKept(s, candidate, truth)
 	s.vote = votedFor(candidate, m.by)
+}
+
+// explainVote reports whether s may have the vote in c. If need be, it assumes a restart that lost an unwritten vote, or a later term
+// that no line has shown.
+func (m *Machine) explainVote(s *server, c *State) Truth {
+	isPossible := m.mayHaveVoted(s, c.VotedFor)
+	if !isPossible && m.tryRestartInTerm(s) {
+		isPossible = m.mayHaveVoted(s, c.VotedFor)
+	}
+	switch {
+	case !isPossible:
+		return Fails.unless(m.tryLaterTerm(s, c))
+	case s.vote.Any: // nothing was known of its vote
+		return Unknown
+	}
+	return Holds
 }
 
 // decideVoteKept counts whether s may show a vote for a candidate. If not, it reports that s has changed its vote, or lost it in a restart.
@@ -144,7 +152,7 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 
 // askedUnseen reports whether s may have a vote request of a term that is not in its inbox.
 func (s *server) askedUnseen(term uint64) bool {
-	return s.anyRequest || s.voteRequests.incomplete(term)
+	return s.hasUnseenRequests || s.voteRequests.incomplete(term)
 }
 
 // checkGrant checks an answer that grants a vote (HandleRequestVoteRequest).
@@ -189,7 +197,7 @@ func (m *Machine) checkGrant(s *server, msg *Message) {
 		s.inferRole(Follower, m.by)
 	}
 	m.checkVote(s, msg.To, msg.Term, r)
-	m.noteOffer(s, msg)
+	m.noteLogVotedFor(s, msg)
 	if r == nil { // some lines show the candidate's log in the answer
 		asks := Message{Has: msg.Has, From: msg.To, Term: msg.Term, LogIndex: msg.LogIndex, LogTerm: msg.LogTerm}
 		m.checkVotesUpToDate(s, &request{Message: asks}, UpToDate, "its vote")

@@ -30,14 +30,14 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 	default:
 		s.applied = unbounded
 	}
-	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest { // all other steps have lines
+	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.hasUnseenRequests { // all other steps have lines
 		return
 	}
 
 	// Messages and restarts.
 	if !m.seesReceipts() {
-		s.anyRequest = true
-		s.anyAnswer = true
+		s.hasUnseenRequests = true
+		s.hasUnseenAnswers = true
 	}
 	stillLeads := m.hasConvention(conventions.Restarts) && m.action.After.Role == Leader && m.inOwnTerm(s)
 	if !m.believes(ShowsRestart) && !stillLeads {
@@ -61,7 +61,7 @@ func (m *Machine) allowUnseenElections(s *server) {
 			s.allowAppendsIn(Any)
 		}
 		s.roles = everyRole
-		s.anyAnswer = true
+		s.hasUnseenAnswers = true
 		s.term.upTo(Any, m.by)
 	}
 	if !m.believes(ShowsVote) && s.vote.may(Nil) { // a known vote stays for the rest of the term
@@ -90,7 +90,7 @@ func (m *Machine) allowOwnSteps(s *server) {
 		s.configs = [2]ConfigID{} // unknown
 	}
 	// It can campaign by itself. But to lead it needs votes, and those would have left a line.
-	mayHaveUnseenVotes := s.anyAnswer || m.votesUnseen()
+	mayHaveUnseenVotes := s.hasUnseenAnswers || m.votesUnseen()
 	mayLead := s.roles.has(Leader) || mayHaveUnseenVotes || m.mayWin(s) != Fails
 	s.roles |= everyRole &^ only(Leader)
 	if mayLead {
@@ -143,14 +143,14 @@ func (m *Machine) allowLaterTerms(s *server) {
 	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
 	s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
 	s.term.upTo(s.chunksReceivedTerm.N, s.chunksReceivedTerm.By)
-	seesItsSteps := !s.anyRequest && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
+	seesItsSteps := !s.hasUnseenRequests && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
 	awaitsChunkAnswers := s.chunksSentTerm != 0 && s.chunksSentTerm >= s.term.Lo.N // only the first chunk of a snapshot has lines
 	everyKindShown := m.believes(ShowsPreVote) && !m.electionsOnly() && !awaitsChunkAnswers
 	switch {
 	case seesItsSteps && everyKindShown: // every message that can carry a term is shown, so the highest of them is the limit
 	case seesItsSteps && m.allShown() && m.action.Flags&(Unplaced|Ahead) == 0:
 		// A message of a kind that is not shown may bring a term. But all servers have lines, in order, so some line has shown it.
-		s.term.upTo(m.begun, m.by)
+		s.term.upTo(m.highestTerm, m.by)
 	default: // an unseen message, or a server without lines, may bring any term
 		s.term.upTo(Any, m.by)
 	}
@@ -190,7 +190,7 @@ func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	s.term.Hi = hi
 	s.roles = everyRole
 	s.vote = Votes{Any: true, By: m.by}
-	s.anyAnswer = true
+	s.hasUnseenAnswers = true
 	return true
 }
 
@@ -199,7 +199,7 @@ func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 func (m *Machine) tryUnseenRestart(s *server) bool {
 	restartsHaveLines := m.believes(ShowsRestart) || m.hasConvention(conventions.Restarts)
 	alreadyAssumed := s.restartedAt == m.ref
-	showedStateBefore := m.between // no restart fits between that state and the step
+	showedStateBefore := m.showedStateBefore // no restart fits between that state and the step
 	if restartsHaveLines || alreadyAssumed || showedStateBefore {
 		return false
 	}

@@ -36,8 +36,8 @@ func (m *Machine) opaquePrefixByPromise(log Tip) uint64 {
 		return m.opaquePrefix(log)
 	}
 	// Walk back over the terms that the trace shows from their elections on.
-	for r := m.Lineage.Run(log.Run); r.watched && r.untold < log.Index; r = m.Lineage.Run(log.Run) {
-		log, _ = m.Lineage.At(log, r.untold)
+	for r := m.Lineage.Run(log.Run); r.isElectionShown && r.kindsShownAfter < log.Index; r = m.Lineage.Run(log.Run) {
+		log, _ = m.Lineage.At(log, r.kindsShownAfter)
 	}
 	return log.Index
 }
@@ -128,7 +128,7 @@ func (m *Machine) staysVoter(s *server) bool {
 	omitsServer := func(e configEntry) bool { return !m.Group.ConfigOf(e.config).IsVoter(s.id) }
 	removes := func(e configEntry) bool { return omitsServer(e) && m.mayHold(s, e.tip) != Holds }
 	isVoterByEntry := len(history) > 0 && history[0].tip.Index > 0 && !omitsServer(history[0])
-	return isVoterByEntry && !slices.ContainsFunc(m.changes, removes)
+	return isVoterByEntry && !slices.ContainsFunc(m.configEntries, removes)
 }
 
 // isOnlyOfNewcomers reports whether a configuration is no more than what some servers were started with. It then says nothing

@@ -22,7 +22,7 @@ func (m *Machine) noteCreated(s *server, index, term uint64) {
 		return
 	}
 	m.created = Entry{Index: index, Term: term}
-	if !m.quiet { // a line that already has a finding proves nothing
+	if !m.lineHasFinding { // such a line proves nothing
 		m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: term, Index: index, Known: true})
 	}
 }

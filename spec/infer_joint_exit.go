@@ -19,10 +19,10 @@ type proposals struct {
 	pending uint64 // proposals since that line
 
 	// The change of the configuration that is under way.
-	term   uint64 // in which it was proposed; 0 if there is none
-	change uint64 // the index that its entry has at most
-	next   Bound  // the first entry after it that may be another change; 0 if there is none yet
-	silent uint64 // how many entries after it had no proposal, and have not been applied
+	term       uint64 // in which it was proposed; 0 if there is none
+	change     uint64 // the index that its entry has at most
+	next       Bound  // the first entry after it that may be another change; 0 if there is none yet
+	unproposed uint64 // how many entries after it had no proposal, and have not been applied
 }
 
 // tracksProposals reports whether the implementation may leave a joint configuration by an entry without a line.
@@ -39,7 +39,7 @@ func (m *Machine) countProposal(s *server, a *Action) {
 		return
 	}
 	// With DisableConfChangeValidation a leader takes changes while earlier ones wait. Which of them ends which is unknown.
-	earlierOnesDone := p.term != s.term.Lo.N || p.silent == 0 && s.commit.Lo.N >= p.change
+	earlierOnesDone := p.term != s.term.Lo.N || p.unproposed == 0 && s.commit.Lo.N >= p.change
 	if earlierOnesDone && m.isSimpleConfig(s.config()) {
 		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: s.term.Lo.N} // a new change begins
 	} else {
@@ -58,7 +58,7 @@ func (m *Machine) compareGrowth(s *server, index uint64) {
 	if isChanging && index > proposedEnd { // the log has grown by more than was proposed
 		p.allowNextChange(m.by)
 		p.change = index
-		p.silent += index - proposedEnd
+		p.unproposed += index - proposedEnd
 		if m.isJoint(s.config()) && s.term.is(p.term) {
 			m.noteProposal(s, p.logEnd+1)
 		}
@@ -81,8 +81,8 @@ func (s *server) leaveJoint() Bound {
 	if !s.term.is(p.term) {
 		return Bound{}
 	}
-	if p.silent > 0 {
-		p.silent--
+	if p.unproposed > 0 {
+		p.unproposed--
 	}
 	return p.next
 }

@@ -83,7 +83,7 @@ func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 
 // noteLengths tells the invariants how much s has committed, and where it writes next if it leads.
 func (m *Machine) noteLengths(s *server, a *Action) {
-	if m.quiet { // a line that already has a finding proves nothing
+	if m.lineHasFinding { // such a line proves nothing
 		return
 	}
 	termIsKnown := m.showsTermOfStep(s, a)
@@ -144,7 +144,7 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 	}
 	// For another term, all lines of all servers about its election would have to be missing.
 	isInOrder := !m.Group.Apart || m.reading == NothingMissing
-	isLastTerm := m.begun == term && m.gaps == 0 && isInOrder
+	isLastTerm := m.highestTerm == term && m.gaps == 0 && isInOrder
 	return a.Kind == AdvanceCommitIndex && isLastTerm
 }
 
@@ -153,7 +153,7 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 func (m *Machine) followsLastLeader(s *server) bool {
 	isInOrder := !m.Group.Apart && !m.Group.Conventions.Denies(conventions.InOrder)
 	seesElections := isInOrder && m.reading == NothingMissing && m.gaps == 0
-	return seesElections && s.term.Lo.N == m.begun && m.leaderOf(m.begun) != Nil
+	return seesElections && s.term.Lo.N == m.highestTerm && m.leaderOf(m.highestTerm) != Nil
 }
 
 // noteCommitIndex records the commit index of s as a fact, even if the entry there is unknown.

@@ -44,8 +44,8 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if !m.believes(ShowsReceives) { // then any message is possible anyway; see infer_unseen_requests.go
 		return
 	}
-	s.highestTermReceived.raise(m.begun, m.by) // s may have heard of any term that a line has shown
-	if s.vote.may(s.id) || s.vote.may(Nil) {   // its own vote needs no message
+	s.highestTermReceived.raise(m.highestTerm, m.by) // s may have heard of any term that a line has shown
+	if s.vote.may(s.id) || s.vote.may(Nil) {         // its own vote needs no message
 		s.granted.Add(s.id)
 	}
 	if a.Kind == Receive && a.Message.Type != RequestVoteResponse {
@@ -54,8 +54,8 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if leads {
 		// A leader takes no requests. Its acknowledgements cannot be counted if lines are lost, if nothing shows the followers'
 		// copies, or if a commit needs another quorum than a majority.
-		s.anyAnswer = m.gaps > 0 || m.implies(ImpliedCopies) && !m.hasConvention(conventions.Receipts)
-		s.anyAnswer = s.anyAnswer || m.hasConvention(conventions.CommitQuorum)
+		s.hasUnseenAnswers = m.gaps > 0 || m.implies(ImpliedCopies) && !m.hasConvention(conventions.Receipts)
+		s.hasUnseenAnswers = s.hasUnseenAnswers || m.hasConvention(conventions.CommitQuorum)
 		return
 	}
 	m.implyLeaderRequests(s, a, term)
@@ -123,7 +123,7 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 // implyEntries lets the log of s follow each leader since its last line, as far as this line needs it.
 func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 	if a.After.Has&HasTerm == 0 { // s may be in any term that a line has shown
-		term = max(term, m.begun)
+		term = max(term, m.highestTerm)
 	}
 	needed := a.neededIndex()
 	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.implies(ImpliedCopies))
@@ -256,7 +256,7 @@ func (m *Machine) implyVote(s *server, term uint64) {
 // checkFollowsLaterLeaders checks the entry that s commits at n, where the request that told it has no line. That request came from
 // a leader of at most the term of s. So every leader since has the entry, and the latest one in any case.
 func (m *Machine) checkFollowsLaterLeaders(s *server, n uint64, at Tip) {
-	for term := m.begun; term > 0 && m.begun-term <= maxImpliedTerms; term-- {
+	for term := m.highestTerm; term > 0 && m.highestTerm-term <= maxImpliedTerms; term-- {
 		if m.leaderOf(term) == Nil {
 			continue
 		}

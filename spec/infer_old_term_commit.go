@@ -19,7 +19,7 @@ func (m *Machine) followLeaderCommits(s *server, a *Action) {
 	// a.Index would name just one of the committed entries, and not the commit index.
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.After.Has&HasCommit != 0 && a.Index == 0
 	switch {
-	case m.quiet: // the line already has a finding
+	case m.lineHasFinding:
 		s.leaderCommit.isRise = false
 	case showsCommitIndex && s.role != Leader:
 		m.followersShowCommits = true

@@ -14,8 +14,8 @@ import "slices"
 type quorum struct {
 	term    uint64
 	winner  ID          // Nil for a commit
-	entry   Tip         // of which a commit has counted the copies
-	members Set         // the entry whose copies a commit has counted
+	entry   Tip         // the entry whose copies a commit has counted
+	members Set         // the servers whose votes or copies were counted
 	configs [2]ConfigID // before and after the line; a majority of either is enough
 	by      Mark
 }

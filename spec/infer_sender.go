@@ -20,7 +20,7 @@ func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
 		m.checkSenderHasCounted(s, sender, msg)
 	}
 	m.checkSenderHasPrev(s, sender, msg)
-	if m.quiet { // a line that already has a finding proves nothing
+	if m.lineHasFinding { // such a line proves nothing
 		return
 	}
 	// Tell Leader Completeness where the sender's own entries begin, and what it has committed.
@@ -114,7 +114,7 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 	if n <= m.MaxCommit || heard == nil || !m.showsCopies(msg) {
 		return
 	}
-	mayKnowMore := sender.anyAnswer || n <= sender.commit.Hi.N
+	mayKnowMore := sender.hasUnseenAnswers || n <= sender.commit.Hi.N
 	if sender.hasLines && mayKnowMore {
 		return
 	}

@@ -1,12 +1,12 @@
 package spec
 
 // This file limits what messages without a line can explain. A server may have received them before the trace began, in a gap, or
-// at any time if the trace leaves out receipts; s.anyRequest and s.anyAnswer say so. They explain almost any log and commit index,
+// at any time if the trace leaves out receipts; s.hasUnseenRequests and s.hasUnseenAnswers say so. They explain almost any log and commit index,
 // but not those of a leader in its own term, nor an entry that was created after them.
 
 // mayHaveUnseenRequest reports whether an unseen request may have changed the log or the commit index of s.
 func (m *Machine) mayHaveUnseenRequest(s *server) bool {
-	return s.anyRequest && (s.role != Leader || !m.inOwnTerm(s))
+	return s.hasUnseenRequests && (s.role != Leader || !m.inOwnTerm(s))
 }
 
 // inOwnTerm reports whether s was the leader, and is still in that term after the current line. Nobody else sends
@@ -23,12 +23,12 @@ func (m *Machine) inOwnTerm(s *server) bool {
 	}
 	termShown := a.After.Has&HasTerm != 0 || a.After.Has == 0 && a.Before.Has&HasTerm != 0
 	// A line without a term is good enough if a new term would have a line, and nobody has begun one.
-	return termShown || m.believes(ShowsTerm) && m.begun == term
+	return termShown || m.believes(ShowsTerm) && m.highestTerm == term
 }
 
 // allowUnseenRequests makes the log and the commit index of s unknown, if an unseen request may have reached it.
 func (m *Machine) allowUnseenRequests(s *server) {
-	requestsUnseen := s.anyRequest || m.electionsOnly()
+	requestsUnseen := s.hasUnseenRequests || m.electionsOnly()
 	if requestsUnseen && s.roles != only(Leader) && !m.inOwnTerm(s) {
 		s.logs = anyLog(m.by)
 		s.commit.upTo(Any, m.by)
@@ -39,7 +39,7 @@ func (m *Machine) allowUnseenRequests(s *server) {
 // server of its term with unseen messages remembers that entry for [Machine.noteCaughtUp].
 func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 	for _, s := range m.servers {
-		if s == nil || !s.anyRequest && !s.anyAnswer {
+		if s == nil || !s.hasUnseenRequests && !s.hasUnseenAnswers {
 			continue
 		}
 		// A follower must have heard from this leader. Otherwise its lines may be later than their place suggests.
@@ -56,8 +56,8 @@ func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 func (m *Machine) noteCaughtUp(s *server) {
 	committedNewer := s.newerEntryIndex != 0 && s.commit.Lo.N >= s.newerEntryIndex
 	if committedNewer && s.term.exact() && m.seesReceipts() {
-		s.anyRequest = false
-		s.anyAnswer = false
+		s.hasUnseenRequests = false
+		s.hasUnseenAnswers = false
 		s.markOffersComplete()
 	}
 }
@@ -72,5 +72,5 @@ func (m *Machine) electionsOnly() bool {
 		return false
 	}
 	promisesLogs := m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) != 0
-	return !promisesLogs && m.seen&(1<<AppendEntriesRequest) == 0
+	return !promisesLogs && m.messageTypesSeen&(1<<AppendEntriesRequest) == 0
 }

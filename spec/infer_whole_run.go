@@ -56,7 +56,7 @@ func (m *Machine) startEmpty(s *server) {
 	s.logs.set(Log{}, m.by)
 	s.disk.logs = s.logs
 	s.snapshot = snapshot{noneOfItsOwn: true}
-	s.anyRequest, s.anyAnswer = false, false
+	s.hasUnseenRequests, s.hasUnseenAnswers = false, false
 }
 
 // joinFirstElection rules out messages from before a complete trace, if that shows the first election of its cluster.
@@ -69,9 +69,9 @@ func (m *Machine) joinFirstElection(s *server, a *Action) {
 	case offersEmptyLog && sawTimeout && isFirstTerm:
 		m.sawFirstElection = true
 		s.commit.Hi = s.commit.Lo // nothing was committed before the first election
-		s.anyRequest = false
+		s.hasUnseenRequests = false
 	case m.sawFirstElection && s.isOnFirstLine() && a.Kind == Receive: // another server's first line; no leader can have sent it anything earlier
-		s.anyRequest = false
+		s.hasUnseenRequests = false
 		s.disk.logs = Logs{} // it has only those that later lines show
 	}
 }

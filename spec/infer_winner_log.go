@@ -6,20 +6,20 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has
 // that log, whatever lines are missing.
 //
-// s.stood holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
+// s.lastOfferedLog holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
 
 // noteCandidacy remembers the log with which a server campaigns, if the line shows it. s is the server that wrote the line.
 func (m *Machine) noteCandidacy(s *server, a *Action) {
 	msg := &a.Message
 	messageShowsLog := msg.Has&MsgTerm != 0 && msg.Has&MsgLogIndex != 0
 	if a.Kind == Timeout { // it may have campaigned in this term before a crash, with another log
-		s.stood = offered{}
+		s.lastOfferedLog = offered{}
 	}
 	switch {
-	case m.quiet: // a line that already has a finding proves nothing
+	case m.lineHasFinding: // such a line proves nothing
 	case m.Group.Profile.SignedCommits: // a candidate offers its log only up to the last signature
 	case a.After.Has&HasLastIndex != 0 && s.role == Candidate && s.term.exact():
-		s.stood = offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by}
+		s.lastOfferedLog = offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by}
 	case !messageShowsLog: // the remaining cases take the log from the message
 	case a.Kind == Send && msg.Type == RequestVoteRequest:
 		m.noteLogInRequest(s, msg)
@@ -37,14 +37,14 @@ func (m *Machine) believesVoters() bool { return m.Group.Recorded || m.reading =
 // noteLogInRequest takes the log of a candidate from a message of its election, unless that is known already.
 func (m *Machine) noteLogInRequest(candidate *server, msg *Message) {
 	mayBeFromBeforeCrash := candidate.startedAt != 0 && candidate.disk.crashedIn >= msg.Term
-	if candidate.stood.term < msg.Term && !mayBeFromBeforeCrash {
-		candidate.stood = offered{msg.Term, msg.LogIndex, msg.LogTerm, m.by}
+	if candidate.lastOfferedLog.term < msg.Term && !mayBeFromBeforeCrash {
+		candidate.lastOfferedLog = offered{msg.Term, msg.LogIndex, msg.LogTerm, m.by}
 	}
 }
 
 // candidateLog returns the log with which s has begun the election that it wins, or nil if that is not known.
 func (m *Machine) candidateLog(s *server) *offered {
-	if s.stood.term == 0 || !s.term.is(s.stood.term) {
+	if s.lastOfferedLog.term == 0 || !s.term.is(s.lastOfferedLog.term) {
 		return nil
 	}
 	// A crash may take the term, so that s catches up and campaigns in it again. All lines about that would have to be missing.
@@ -52,7 +52,7 @@ func (m *Machine) candidateLog(s *server) *offered {
 	if mayHaveCampaignedAgain && m.reading != NothingMissing && !m.hasConvention(conventions.Restarts) {
 		return nil
 	}
-	return &s.stood
+	return &s.lastOfferedLog
 }
 
 // restoreCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.

@@ -23,7 +23,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 	clear(l.byTerm)
 	l.cachedTerm, l.cachedRun = 0, 0
 
-	r.ref, r.action, r.begun = 1, &Action{Server: v.ID}, v.Begun
+	r.ref, r.action, r.highestTerm = 1, &Action{Server: v.ID}, v.Begun
 	for id := range m.Group.Servers() {
 		r.server(ID(id + 1)).hasLines = true // so no term comes from a server without lines
 	}
@@ -34,7 +34,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 		term: exactly(v.CurrentTerm, by), vote: votedFor(v.VotedFor, by), commit: exactly(v.CommitIndex, by),
 		applied: exactly(v.AppliedIndex, by), snapshot: snapshot{covers: exactly(v.SnapshotIndex, by)},
 		configs: [2]ConfigID{v.Config, v.Config}, configAt: by.Ref, configIndex: v.LastIndex,
-		answers: answers{answered: v.CurrentTerm, granted: v.Granted}, commitFall: fall{floor: v.CommitIndex},
+		answers: answers{answersTerm: v.CurrentTerm, granted: v.Granted}, commitFall: fall{floor: v.CommitIndex},
 	}
 	var tip Tip
 	for _, e := range v.Log {

@@ -9,7 +9,7 @@ package spec
 
 // allowHandling adds to ls every log that can result from handling r on one of its logs.
 func (m *Machine) allowHandling(ls *Logs, r *request) {
-	if r.vague {
+	if r.entriesUnknown {
 		*ls = anyLog(ls.by) // the request may contain anything
 	}
 	for i := range ls.n {

@@ -7,7 +7,7 @@ package spec
 // here. If s wrongly accepted or removed entries, the result is the part of its log that is still known.
 func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (knownPart Tip) {
 	cutAtIndex, _ := m.Lineage.At(s.logs.lastShown().Base, index)
-	if m.quiet { // the line already has a finding
+	if m.lineHasFinding {
 		return cutAtIndex
 	}
 	last := m.position(index, term)
@@ -46,7 +46,7 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 // is wrong if an earlier line has shown the term of that entry.
 func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
 	hasLastTerm := func(l *Log) Truth { return Is(l.isFullyKnown() && m.lastTerm(l) != 0) }
-	if index == 0 || m.quiet || s.logs.is(hasLastTerm) != Holds {
+	if index == 0 || m.lineHasFinding || s.logs.is(hasLastTerm) != Holds {
 		return
 	}
 	b := m.broken(rule, s)

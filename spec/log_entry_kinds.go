@@ -60,7 +60,7 @@ func (m *Machine) committedLog(s *server, index uint64) (at Tip, known bool) {
 	if at, known = m.entryAt(s, index); known {
 		return at, true
 	}
-	log := Tip{m.stated.index, m.stated.run} // the last commit that became a fact
+	log := Tip{m.lastCommitFact.index, m.lastCommitFact.run} // the last commit that became a fact
 	if a := m.action; a.Term != 0 {
 		log = Tip{a.Index, m.Lineage.Find(a.Term)}
 	}

@@ -54,11 +54,10 @@ type Run struct {
 	Leader ID     // who led the term; Nil if not known
 	Rooted bool   // Low is the run's first index and Parent the entry before it
 
-	// These fields say where a configuration entry may hide; see config_from_log.go. watched: the trace shows the election of
-	// the term's leader. The kinds of the entries from index untold+1 to told are then known. byPromise: some of them count as
-	// ordinary entries only because no line calls them configurations.
-	watched, byPromise bool
-	untold, told       uint64
+	// These fields say where a configuration entry may hide; see config_from_log.go.
+	isElectionShown                 bool   // the trace shows the election of the term's leader; only then do the next fields count
+	byPromise                       bool   // some entries count as ordinary ones only because no line calls them configurations
+	kindsShownAfter, kindsShownUpTo uint64 // the indexes between which the kind of each entry is known
 
 	// far is an earlier run of the same log, or 0. It is 1, 3, 7, 15, … runs back, so that a walk over n terms takes
 	// about log n steps.

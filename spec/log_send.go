@@ -80,7 +80,7 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 // prevLogIndex to protect the receiver.
 func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
 	// Messages without a line may have acknowledged more; see infer_unseen_requests.go.
-	acknowledgedUnseen := s.anyAnswer || msg.Commit < s.newerEntryIndex
+	acknowledgedUnseen := s.hasUnseenAnswers || msg.Commit < s.newerEntryIndex
 	if acknowledgedUnseen || m.mayHaveUnseenRequest(s) || msg.Has&MsgLogIndex != 0 {
 		return
 	}

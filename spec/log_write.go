@@ -8,7 +8,7 @@ import "slices"
 // clientRequest replays a leader appending entries, or preparing to.
 func (m *Machine) clientRequest(s *server, a *Action) {
 	// The step changes neither the term nor the role. So unless the line has shown the state before it, take those from after it.
-	if !m.between {
+	if !m.showedStateBefore {
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
 	m.requireLeader(s, EntryOrigin, "appends a new entry")

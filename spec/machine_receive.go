@@ -16,8 +16,8 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 	if a.Flags&(Unsent|Unplaced) != 0 && msg.From != Nil && int(msg.From) < len(m.servers) {
 		m.server(msg.From).disk.crashedIn = 0 // its lines lag: it may have regained what its restart lost
 	}
-	if s.anyRequest && m.showsEffects(a) { // no unseen request is pending any more
-		s.anyRequest = false
+	if s.hasUnseenRequests && m.showsEffects(a) { // no unseen request is pending any more
+		s.hasUnseenRequests = false
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.commitLimit.N, s.commitLimit.By)
 	}
@@ -33,7 +33,7 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 		return
 	}
 	if msg.updatesTerm() {
-		m.begun = max(m.begun, msg.Term)
+		m.highestTerm = max(m.highestTerm, msg.Term)
 		if !m.roleChangesHaveLines() || a.After.Has != 0 { // this line may already show the effect
 			s.term.upTo(msg.Term, m.by)
 		}
@@ -72,14 +72,14 @@ func (m *Machine) receiveWithoutTerm(s *server, t MessageType) {
 		// An answer cannot change the log.
 	default:
 		if t == InstallSnapshotRequest || t == NoMessage {
-			s.snapshot.offered = request{}
-			s.snapshot.offers.unlisted = Any
+			s.snapshot.lastReceived = request{}
+			s.snapshot.allReceived.unlisted = Any
 		}
-		s.anyRequest = true
+		s.hasUnseenRequests = true
 		s.allowLoading(Any, m.by)
 		m.allowUnseenRequests(s)
 	}
-	s.anyAnswer = true
+	s.hasUnseenAnswers = true
 	s.newerEntryIndex = 0
 	s.highestTermReceived = Bound{Any, m.by}
 }
@@ -163,13 +163,13 @@ func (m *Machine) checkWithinLeaderLog(s *server, msg *Message) {
 // 0 if the peer was removed and added again.
 func (m *Machine) checkKeepsMatch(s *server, peer ID, msg *Message) {
 	// Only the leader of this term has a matchIndex to compare.
-	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
+	if !s.leadsTerm(msg.Term) || peer == s.id || s.answersTerm != msg.Term {
 		return
 	}
 	p := &m.Group.Profile
 	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
 	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, allowLowerMatch has followed it
-	if s.anyAnswer && unseenMayLower || lateMayLower {
+	if s.hasUnseenAnswers && unseenMayLower || lateMayLower {
 		return // an answer without a line may have lowered it, or a late one
 	}
 	k := s.matchOf(peer)
@@ -197,8 +197,8 @@ func (m *Machine) checkKeepsMatch(s *server, peer ID, msg *Message) {
 func (m *Machine) noteLeaderRequest(s *server, msg *Message) {
 	m.noteLeader(msg.From, msg.Term)
 	if msg.Type == InstallSnapshotRequest {
-		s.snapshot.offered = request{Message: *msg, by: m.by}
-		s.snapshot.offers.add(msg)
+		s.snapshot.lastReceived = request{Message: *msg, by: m.by}
+		s.snapshot.allReceived.add(msg)
 	}
 	if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
 		return
@@ -240,7 +240,7 @@ func (m *Machine) queueRequest(s *server, msg *Message) {
 	n := 0
 	for i := range of {
 		r := &of[i]
-		canCompare := s.logs.hasOne() && (!r.vague || r.Type == InstallSnapshotRequest)
+		canCompare := s.logs.hasOne() && (!r.entriesUnknown || r.Type == InstallSnapshotRequest)
 		if r.Term < s.term.Lo.N || canCompare && m.hasPrefix(s.logs.lastShown(), r.log) == Holds {
 			continue
 		}
@@ -250,7 +250,7 @@ func (m *Machine) queueRequest(s *server, msg *Message) {
 	s.leaderRequests.of = s.leaderRequests.of[:n]
 	r := s.leaderRequests.add(msg, m.by)
 	r.log = m.leaderLog(r.Term, r.end())
-	r.vague = r.hidesEntries()
+	r.entriesUnknown = r.hidesEntries()
 	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
 		m.allowHandling(&s.logs, r)
 	}

@@ -30,8 +30,8 @@ func (m *Machine) crash(s *server, c *State, isCertain bool) {
 	m.resetVolatileState(s, isNew)
 	m.limitCommitAfterRestart(s, c, isNew)
 	if isCertain {
-		s.anyRequest = false
-		s.anyAnswer = false
+		s.hasUnseenRequests = false
+		s.hasUnseenAnswers = false
 		s.markOffersComplete()
 		if !m.deliversOnSend() { // otherwise its messages may still arrive
 			s.forgetMessages()
@@ -74,7 +74,7 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 		d.term = Bound{}
 		d.votes = [4]ballot{}
 		d.proof = Tip{}
-		d.asked = Bound{}
+		d.askedTerm = Bound{}
 	}
 	if isCertain {
 		d.crashedIn = max(d.crashedIn, s.term.Lo.N)
@@ -104,8 +104,8 @@ func (m *Machine) beginIncarnation(s *server, c *State, staysVoter bool) (isNew 
 		isNew = true
 	}
 	s.startedAt = m.ref
-	s.stood = offered{}
-	if s.anyRequest { // its commit index may have come from any leader
+	s.lastOfferedLog = offered{}
+	if s.hasUnseenRequests { // its commit index may have come from any leader
 		s.commitTerm = 0
 	}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Early: m.action.Flags&Unplaced != 0})
@@ -149,7 +149,7 @@ func (m *Machine) narrowDiskLogs(s *server) {
 	kept := 0
 	for i, l := range d.logs.all() {
 		if l.isFullyKnown() {
-			d.logs.of[kept], d.since[kept] = logEndingWith(l.Base), d.since[i]
+			d.logs.of[kept], d.logTerms[kept] = logEndingWith(l.Base), d.logTerms[i]
 			kept++
 		}
 	}
@@ -167,7 +167,7 @@ func (m *Machine) ruleOutAppends(s *server, c *State) {
 	for i := range s.logs.all() {
 		l := &s.logs.of[i]
 		ledKnownTerm := l.Led != Any && l.Led > m.Group.Profile.BootstrapTerm
-		endsInKnownRequest := last > l.Led && !s.anyRequest // an unseen request may have continued its own entries
+		endsInKnownRequest := last > l.Led && !s.hasUnseenRequests // an unseen request may have continued its own entries
 		if ledKnownTerm && (last < l.Led || endsInKnownRequest) {
 			l.stopGrowing()
 		}
@@ -207,7 +207,7 @@ func (m *Machine) resetVolatileState(s *server, isNew bool) {
 	s.become(Follower, m.by)
 	term := s.term.Lo.N
 	voteWasKnown := !isNew && s.term.exact() && !voteBefore.Any
-	requestsKnown := !s.anyRequest && !s.voteRequests.incomplete(term)
+	requestsKnown := !s.hasUnseenRequests && !s.voteRequests.incomplete(term)
 	if voteWasKnown && requestsKnown {
 		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
 		// If it had not voted, it may have granted a pending request just before the crash.
@@ -248,7 +248,7 @@ func (m *Machine) checkLogsReadBack(s *server, c *State) (possible Logs) {
 	// Only a later leader can replace what s has acknowledged, and s would be in that leader's term.
 	ofLeadersTerm := m.Lineage.Run(d.proof.Run).Term == d.proofTerm
 	leaderHasAcked := ofLeadersTerm || d.proof.hasKnownTerm() && m.leaderLog(d.proofTerm, d.proof.Index) == d.proof
-	cannotBeReplaced := c.CurrentTerm == d.proofTerm && m.begun == d.proofTerm && leaderHasAcked
+	cannotBeReplaced := c.CurrentTerm == d.proofTerm && m.highestTerm == d.proofTerm && leaderHasAcked
 	for k := range d.logs.all() {
 		// least is the prefix of o that must survive. If s acknowledged 7@2 and a later leader replaced the entries from 6
 		// on, that is only 1 to 5.

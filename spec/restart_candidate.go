@@ -26,13 +26,13 @@ func (o *offered) outranks(index, term uint64) bool {
 	return o.lastTerm > term || o.lastTerm == term && o.lastIndex > index
 }
 
-// noteOffer records the log for which s grants a vote. If several requests may have led to the vote, it takes the least up to date.
-func (m *Machine) noteOffer(s *server, vote *Message) {
+// noteLogVotedFor records the log for which s grants a vote. If several requests may have led to the vote, it takes the least up to date.
+func (m *Machine) noteLogVotedFor(s *server, vote *Message) {
 	candidate := m.server(vote.To)
-	for int(s.id) >= len(candidate.offers) {
-		candidate.offers = append(candidate.offers, offered{})
+	for int(s.id) >= len(candidate.logsOfferedTo) {
+		candidate.logsOfferedTo = append(candidate.logsOfferedTo, offered{})
 	}
-	o := &candidate.offers[s.id]
+	o := &candidate.logsOfferedTo[s.id]
 	for i := range s.voteRequests.of {
 		r := &s.voteRequests.of[i]
 		answered := r.is(RequestVoteRequest, vote.To, vote.Term) && m.mayGrant(s, r)
@@ -51,15 +51,15 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 	l, one := s.logs.one()
 	crashedInTerm := s.disk.crashedIn >= term
 	logIsKnown := one && l.isFullyKnown()
-	if !crashedInTerm || !logIsKnown || s.anyAnswer { // votes without a line may replace those that are void
+	if !crashedInTerm || !logIsKnown || s.hasUnseenAnswers { // votes without a line may replace those that are void
 		return
 	}
 	withPresentLog := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
 	mayVoteAgainUnseen := m.reading != NothingMissing || m.Group.Apart
 	validVotes := s.granted
 	var voidVote *offered // one that was given for a log which s has lost
-	for id := range s.offers {
-		o := &s.offers[id]
+	for id := range s.logsOfferedTo {
+		o := &s.logsOfferedTo[id]
 		isCounted := o.term == term && validVotes.Has(ID(id))
 		isLost := isCounted && o.lastIndex > 0 && o.outranks(withPresentLog.LogIndex, withPresentLog.LogTerm)
 		if isLost && !(mayVoteAgainUnseen && m.mayGrant(m.server(ID(id)), withPresentLog)) {
@@ -108,7 +108,7 @@ func (m *Machine) checkWinsOnce(s *server) {
 
 // noteEarlyRequest records that a request for votes has arrived, although its sender s may not have stored the term.
 func (m *Machine) noteEarlyRequest(s *server, term uint64) {
-	s.disk.asked.raise(term, m.by)
+	s.disk.askedTerm.raise(term, m.by)
 	if m.canJudgeLoss(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
 		m.checkKeepsAskedTerm(s, s.term.Lo.N)
 	}
@@ -116,10 +116,10 @@ func (m *Machine) noteEarlyRequest(s *server, term uint64) {
 
 // checkKeepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
 func (m *Machine) checkKeepsAskedTerm(s *server, term uint64) {
-	if asked := s.disk.asked; term < asked.N && term >= s.disk.term.N {
+	if asked := s.disk.askedTerm; term < asked.N && term >= s.disk.term.N {
 		m.noteHazard("forgotten-term", "server %s has forgotten term %d in a crash, although its request for votes in that term has reached %s",
 			m.Name(s.id), asked.N, m.Name(asked.By.server()))
-		s.disk.asked = Bound{}
+		s.disk.askedTerm = Bound{}
 	}
 }
 
@@ -128,7 +128,7 @@ func (m *Machine) checkKeepsAskedTerm(s *server, term uint64) {
 func (m *Machine) judgeUnsentVote(vote *Message) {
 	voter := m.server(vote.From)
 	r := voter.voteRequests.last(RequestVoteRequest, vote.To, vote.Term)
-	wasAhead := r != nil && r.outranked
+	wasAhead := r != nil && r.wasBehindOnArrival
 	mayHaveLostEntries := voter.disk.crashedIn >= vote.Term
 	if wasAhead && !mayHaveLostEntries && !voter.askedUnseen(vote.Term) {
 		m.checkVotesUpToDate(voter, r, UpToDate, "its vote")

@@ -18,18 +18,18 @@ type disk struct {
 	proofTerm uint64
 	proofBy   Mark
 
-	logs  Logs            // the disk holds a prefix of one of these
-	since [maxLogs]uint64 // the term in which the server had each of them
+	logs     Logs            // the disk holds a prefix of one of these
+	logTerms [maxLogs]uint64 // the term in which the server had each of them
 
-	asked Bound   // the highest term in which its request for votes has arrived; the disk may lack that term
-	wins  []Bound // the last terms that it has won
+	askedTerm Bound   // the highest term in which its request for votes has arrived; the disk may lack that term
+	wins      []Bound // the last terms that it has won
 
 	wonAlone Bound // the last term that it has won as the only voter; the disk may lack that too
 
 	crashedIn uint64 // the highest term in which it was before a restart; 0 if unknown
 
-	written bool   // the trace has shown a term on stable storage
-	from    uint64 // votes up to this term may have been written before the trace, or are no longer in votes
+	showsWrites      bool   // the trace has shown a term on stable storage
+	votesUnknownUpTo uint64 // votes up to this term may have been written before the trace, or are no longer in votes
 }
 
 // ballot is a vote that its candidate has received.
@@ -104,7 +104,7 @@ func (m *Machine) noteDurableVote(s *server, term uint64, candidate ID) {
 			*v, b = b, *v
 		}
 	}
-	s.disk.from = max(s.disk.from, b.term)
+	s.disk.votesUnknownUpTo = max(s.disk.votesUnknownUpTo, b.term)
 }
 
 // noteDurableLog notes that s has acknowledged the log up to t to the leader of a term.
@@ -126,11 +126,11 @@ func (m *Machine) noteDurableLog(s *server, t Tip, term uint64) {
 	n := 0
 	for i := range d.logs.all() {
 		l := d.logs.of[i]
-		if d.since[i] <= term && m.hasPrefix(&l, t) == Fails {
+		if d.logTerms[i] <= term && m.hasPrefix(&l, t) == Fails {
 			continue // it had replaced that log by then
 		}
 		d.logs.of[n] = l
-		d.since[n] = d.since[i]
+		d.logTerms[n] = d.logTerms[i]
 		n++
 	}
 	d.logs.n = n
@@ -159,13 +159,13 @@ next:
 			}
 			if extends {
 				*o = l
-				d.since[i] = s.term.Lo.N
+				d.logTerms[i] = s.term.Lo.N
 				continue next
 			}
 		}
 		d.logs.add(l)
 		if d.logs.n > 0 {
-			d.since[d.logs.n-1] = s.term.Lo.N
+			d.logTerms[d.logs.n-1] = s.term.Lo.N
 		}
 	}
 }
@@ -186,11 +186,11 @@ func (m *Machine) noteStored(s *server, a *Action) {
 	d := &s.disk
 	if c.Has&HasTerm != 0 {
 		d.term.raise(c.CurrentTerm, m.by)
-		if !d.written { // the first write in the trace: earlier votes are unknown
-			d.written = true
-			d.from = c.CurrentTerm
+		if !d.showsWrites { // the first write in the trace: earlier votes are unknown
+			d.showsWrites = true
+			d.votesUnknownUpTo = c.CurrentTerm
 			if c.Has&HasVote != 0 && c.CurrentTerm > 0 {
-				d.from-- // the vote of this term is known, too
+				d.votesUnknownUpTo-- // the vote of this term is known, too
 			}
 		}
 	}
@@ -217,7 +217,7 @@ func (m *Machine) checkWrittenFirst(s *server, msg *Message) {
 	}
 	// If no write was shown yet, the term may have been on disk before.
 	d := &s.disk
-	truth := Is(s.disk.term.N >= msg.Term).unless(!s.disk.written)
+	truth := Is(s.disk.term.N >= msg.Term).unless(!s.disk.showsWrites)
 	if b := m.breaks(TermPersistedFirst, s, truth); b != nil {
 		b.Message = sprintf("server %s sent %s of term %d; the last term on its stable storage is %d", m.Name(s.id), msg.Type, msg.Term, d.term.N)
 		m.because(b, d.term.By, sprintf("term %d is on disk", d.term.N))
@@ -236,7 +236,7 @@ func (m *Machine) checkWrittenFirst(s *server, msg *Message) {
 	}
 	v, ok := d.vote(msg.Term)
 	// The vote may have been written before the trace began, or the trace may not show votes.
-	writtenUnseen := !d.written || d.from >= msg.Term || !m.believes(ShowsVote)
+	writtenUnseen := !d.showsWrites || d.votesUnknownUpTo >= msg.Term || !m.believes(ShowsVote)
 	truth = Is(ok && v.candidate == candidate).unless(!ok && writtenUnseen)
 	if b := m.breaks(VotePersistedFirst, s, truth); b != nil {
 		b.Message = sprintf("server %s sent %s of term %d; its vote for %s is not on its stable storage",

@@ -11,7 +11,8 @@ func (m *Machine) canJudgeLoss(s *server, term uint64) bool {
 	// Each answer must come after the earlier lines of its sender. That holds if sends have lines, or in a single file.
 	showsSends := m.Group.Shows&ShowsSends != 0 && m.action.Flags&Unplaced == 0
 	inOrder := showsSends || m.isOrderedRun()
-	stateIsCurrent := !s.anyRequest && !s.hasAnsweredAhead
+	stateIsCurrent := !s.hasUnseenRequests && // no request can have changed it without a line
+		!s.hasAnsweredAhead // no recorded reply shows a step whose state is still to come
 	receiptsAreKnown := inOrder && m.seesReceipts() && stateIsCurrent
 	return s.disk.crashedIn >= term && receiptsAreKnown
 }
@@ -79,7 +80,8 @@ func (s *server) noteOthersHold(index uint64) {
 }
 
 // promiseOwnCopy is for a commit index n that s shows after its leadership has ended, and that nobody has shown before. So s has
-// counted the copies itself. If it needed its own, that must be on its disk.
+// counted the copies itself. If it needed its own, that must be on its disk. This is for traces whose answers have lines, and
+// [Machine.checkEarlierCount] for the others.
 func (m *Machine) promiseOwnCopy(s *server, n uint64) {
 	own := s.ownCopy
 	mayBeTold := n <= max(m.MaxCommit, s.commitLimit.N) || m.reading != NothingMissing || !m.believes(ShowsSends)
@@ -96,7 +98,9 @@ func (m *Machine) promiseOwnCopy(s *server, n uint64) {
 // may have counted had no lines, so they were no promises until now.
 func (m *Machine) checkEarlierCount(s *server, n uint64) {
 	// Nobody can have told s of n, and yet s may know it: so it has counted for itself.
-	isOwnCount := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd) < n && n <= s.commit.Hi.N && !s.commit.open()
+	mayBeToldUpTo := max(m.MaxCommit, s.commitLimit.N, m.bootstrapEnd)
+	mayKnowIt := n <= s.commit.Hi.N && !s.commit.open()
+	isOwnCount := n > mayBeToldUpTo && mayKnowIt
 	if !isOwnCount || !m.isOrderedRun() || !m.hasConvention(conventions.FollowerLogs) {
 		return
 	}
@@ -150,7 +154,7 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 
 // checkCountedVotes checks that the votes which s needs to win its term are still on the disks of their servers.
 func (m *Machine) checkCountedVotes(s *server) {
-	if m.Restarts == 0 || !s.term.exact() || s.anyAnswer { // no vote can be lost, or the votes are unknown
+	if m.Restarts == 0 || !s.term.exact() || s.hasUnseenAnswers { // no vote can be lost, or the votes are unknown
 		return
 	}
 	term := s.term.Lo.N

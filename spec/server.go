@@ -57,8 +57,8 @@ type server struct {
 
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
 	// An answer can be a vote or an acknowledgement from anybody.
-	anyRequest, anyAnswer bool
-	newerEntryIndex       uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
+	hasUnseenRequests, hasUnseenAnswers bool
+	newerEntryIndex                     uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
 
 	// A snapshot in chunks has lines for its first chunk only. The other chunks and their answers carry terms, too.
 	chunksReceivedTerm Bound  // the highest term in which a leader has begun to send it a snapshot
@@ -66,8 +66,8 @@ type server struct {
 
 	proposals proposals // see [Machine.tracksProposals]
 
-	offers      []offered    // by the ID of a voter: the log that this server offered for that voter's last vote
-	leaderships []leadership // the latest, oldest first
+	logsOfferedTo []offered    // by the ID of a voter: the log that this server offered for that voter's last vote
+	leaderships   []leadership // the latest, oldest first
 
 	commitTerm    uint64 // the log of this term's leader has all that it may know to be committed; 0 if unknown
 	matchedCommit uint64 // commitLimit, if no request counted beyond its end; only with [Profile.CommitsPastRequest]
@@ -94,10 +94,10 @@ type server struct {
 
 	observerSince Ref // the line that made it an observer; 0 for a voter
 
-	highestCommit Bound   // the highest commit index that a line has shown since its last restart
-	formerCommit  Bound   // the highest that a line has shown before that restart
-	countedCommit uint64  // the highest commit index that it may have reached by counting, since it last won
-	stood         offered // the log with which it last stood for election; term 0 if no line shows that
+	highestCommit  Bound   // the highest commit index that a line has shown since its last restart
+	formerCommit   Bound   // the highest that a line has shown before that restart
+	countedCommit  uint64  // the highest commit index that it may have reached by counting, since it last won
+	lastOfferedLog offered // the log with which it last stood for election; term 0 if no line shows that
 
 	commitLacksTerm bool // no line has shown in which term it had highestCommit
 
@@ -144,16 +144,16 @@ func (s *server) unbound() {
 	s.configIndex = 0
 	s.founding = founding{}
 	s.unexplainedConfig = Mark{}
-	s.anyRequest = true
-	s.anyAnswer = true
+	s.hasUnseenRequests = true
+	s.hasUnseenAnswers = true
 	s.storedTermUnknown = false
 	s.newerEntryIndex = 0
 	s.disk.logs = anyLog(Mark{})
-	s.disk.written = false // a write may be among the missing lines
+	s.disk.showsWrites = false // a write may be among the missing lines
 	s.snapshot = snapshot{covers: unbounded}
 	s.proposals = proposals{}
-	s.offers = nil
-	s.stood = offered{}
+	s.logsOfferedTo = nil
+	s.lastOfferedLog = offered{}
 	s.leaderships = nil
 	s.ownCopy = ownCopy{}
 	s.commitTerm = 0

@@ -5,14 +5,14 @@ package spec
 
 // answers holds the votes and acknowledgements that a server may have received in one term.
 type answers struct {
-	answered uint64  // the term
-	granted  Set     // who may have voted for it
-	match    []Range // by ID: the acknowledged index; Lo is certain, Hi is possible
+	answersTerm uint64  // the term
+	granted     Set     // who may have voted for it
+	match       []Range // by ID: the acknowledged index; Lo is certain, Hi is possible
 }
 
 // reset empties a for another term.
 func (a *answers) reset(term uint64) {
-	a.answered = term
+	a.answersTerm = term
 	a.granted = Set{}
 	clear(a.match)
 }
@@ -29,20 +29,20 @@ func (a *answers) matchOf(id ID) *Range {
 // separately.
 func (m *Machine) answersIn(s *server, term uint64) *answers {
 	switch {
-	case term < s.term.Lo.N || term < s.answered:
+	case term < s.term.Lo.N || term < s.answersTerm:
 		return nil
-	case term == s.answered:
+	case term == s.answersTerm:
 		return &s.answers
 	}
 	// A future term goes into s.laterAnswers, so that it does not overwrite the answers of the current one.
 	a := &s.laterAnswers
-	if s.answered < s.term.Lo.N || s.answered == 0 { // the old answers are no longer needed
+	if s.answersTerm < s.term.Lo.N || s.answersTerm == 0 { // the old answers are no longer needed
 		a = &s.answers
 	}
-	if term < a.answered { // there is room for only one future term, the highest
+	if term < a.answersTerm { // there is room for only one future term, the highest
 		return nil
 	}
-	if term > a.answered {
+	if term > a.answersTerm {
 		a.reset(term)
 		// A server may count its own vote and its own log without a message.
 		a.granted.Add(s.id)
@@ -54,8 +54,8 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 // useAnswersOf makes the answers in a term the current ones.
 func (s *server) useAnswersOf(term uint64) {
 	switch term {
-	case s.answered: // they are current already
-	case s.laterAnswers.answered:
+	case s.answersTerm: // they are current already
+	case s.laterAnswers.answersTerm:
 		s.answers, s.laterAnswers = s.laterAnswers, s.answers
 	default:
 		s.reset(term)

@@ -7,10 +7,10 @@ import "slices"
 // request is a message from a leader or a candidate, and its line. The receiver may handle it now, later or never.
 type request struct {
 	Message
-	by        Mark
-	vague     bool // the line leaves open which entries it brings
-	outranked bool // a request for a vote: the log of its receiver was more up to date when it arrived
-	log       Tip  // the leader's log up to the last entry of the request, as far as known
+	by                 Mark
+	entriesUnknown     bool // the line leaves open which entries it brings
+	wasBehindOnArrival bool // a request for a vote: the log of its receiver was more up to date when it arrived
+	log                Tip  // the leader's log up to the last entry of the request, as far as known
 }
 
 // end returns the index of the last entry that r brings.
@@ -39,12 +39,14 @@ const maxRequests = 8
 // inbox holds the pending requests of a server, oldest first. When it overflows, it remembers the highest term it
 // dropped. Up to that term, any request is possible.
 type inbox struct {
-	of    []request
-	above uint64 // the highest term of a request that is not kept; 0 if all are
+	of              []request
+	droppedUpToTerm uint64 // the highest term of a request that is not kept; 0 if all are
 }
 
 // incomplete reports whether requests of a term may be missing.
-func (b *inbox) incomplete(term uint64) bool { return b.above != 0 && b.above >= term }
+func (b *inbox) incomplete(term uint64) bool {
+	return b.droppedUpToTerm != 0 && b.droppedUpToTerm >= term
+}
 
 // add stores a request. It replaces an equivalent one, or the oldest if the inbox is full.
 func (b *inbox) add(msg *Message, by Mark) *request {
@@ -58,7 +60,7 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 		}
 	}
 	if len(b.of) == maxRequests {
-		b.above = max(b.above, b.of[0].Term)
+		b.droppedUpToTerm = max(b.droppedUpToTerm, b.of[0].Term)
 		b.of = slices.Delete(b.of, 0, 1)
 	}
 	b.of = append(b.of, request{})
@@ -71,7 +73,7 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 // clear empties the inbox and keeps its capacity.
 func (b *inbox) clear() {
 	b.of = b.of[:0]
-	b.above = 0
+	b.droppedUpToTerm = 0
 }
 
 // last returns the newest request of a kind from a server in a term, or nil. If from is Nil, any sender and term

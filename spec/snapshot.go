@@ -8,24 +8,24 @@ package spec
 
 // snapshot is what is known of the snapshots of one server.
 type snapshot struct {
-	covers  Range   // the last index that its snapshot covers
-	image   image   // its hash, if shown
-	offered request // the last one that a leader has sent it; kind NoMessage if none
-	offers  offers  // all that leaders have sent it
-	waits   Bound   // the highest index of a snapshot that it has received, and may load at any time
-	tip     Tip     // the last entry of the one that it installed last
-	over    Tip     // the end of the log that it was installed over; Index 0 if that is not known
-	overBy  Mark    // the line that showed that log
-	by      Mark    // the line that installed the snapshot
-	judged  bool    // [Machine.checkDiscardsOldLog] has run for it
-	loading bool    // no line has shown the log since, so the server may still have the one that ends with over
+	covers        Range   // the last index that its snapshot covers
+	image         image   // its hash, if shown
+	lastReceived  request // the last one that a leader has sent it; kind NoMessage if none
+	allReceived   offers  // all that leaders have sent it
+	pendingIndex  Bound   // the highest index of a snapshot that it has received, and may load at any time
+	tip           Tip     // the last entry of the one that it installed last
+	oldLogEnd     Tip     // the end of the log that it was installed over; Index 0 if that is not known
+	oldLogBy      Mark    // the line that showed that log
+	by            Mark    // the line that installed the snapshot
+	oldLogChecked bool    // [Machine.checkDiscardsOldLog] has run for it
+	loading       bool    // no line has shown the log since, so the server may still have the one that ends with oldLogEnd
 
 	noneOfItsOwn bool // its only start was with an empty disk, and it has taken none since
 }
 
 // mayHaveArrived reports whether a leader may have sent the server a snapshot.
 func (sn *snapshot) mayHaveArrived() bool {
-	return len(sn.offers.of) > 0 || sn.offers.unlisted != 0 || sn.by.Ref != 0
+	return len(sn.allReceived.of) > 0 || sn.allReceived.unlisted != 0 || sn.by.Ref != 0
 }
 
 // image is the hash of a snapshot. Two snapshots of one index may differ only in encoding; then vague is set and the
@@ -53,7 +53,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	if l, one := s.logs.one(); namesEntry && (!one || a.Index <= l.End) {
 		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
 	}
-	if namesEntry && !m.quiet { // State Machine Safety compares the entry, unless the line already has a finding
+	if namesEntry && !m.lineHasFinding { // State Machine Safety compares the entry
 		m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
 	}
 	if a.HasHash {
@@ -88,7 +88,7 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		return
 	}
 	m.checkKeepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
-	if m.quiet { // the line has a finding; go on from its index, so that later lines do not repeat it
+	if m.lineHasFinding { // go on from its index, so that later lines do not repeat it
 		s.applied = exactly(index, m.by)
 	}
 	m.checkInstallsFresh(s, r, index)
@@ -104,7 +104,7 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	s.commit.upTo(index, m.by)
 	s.allowLoading(index, m.by)
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
-	s.snapshot.offered = request{}
+	s.snapshot.lastReceived = request{}
 	s.configs[onLine], s.configIndex = 0, 0 // the snapshot brings its own configuration, which may be the same
 	s.unexplainedConfig = Mark{}
 }
@@ -112,11 +112,11 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 // offerOf returns the request that brought the snapshot up to an index, which is 0 if it is not shown. That is the last
 // offer, unless it is of an older term and another request may have brought the snapshot. An unknown request is empty.
 func (s *server) offerOf(index uint64) *request {
-	last := &s.snapshot.offered
+	last := &s.snapshot.lastReceived
 	if last.Type == NoMessage || last.Term >= s.term.Lo.N {
 		return last
 	}
-	if s.anyRequest {
+	if s.hasUnseenRequests {
 		return &request{}
 	}
 	for i := range s.leaderRequests.of {
@@ -134,7 +134,7 @@ func (s *server) allowLoading(index uint64, by Mark) {
 	s.applied.upTo(index, by)
 	s.snapshot.covers.upTo(index, by)
 	if index != Any {
-		s.snapshot.waits.raise(index, by)
+		s.snapshot.pendingIndex.raise(index, by)
 	}
 }
 
@@ -142,10 +142,10 @@ func (s *server) allowLoading(index uint64, by Mark) {
 func (m *Machine) installIntoLogs(s *server, t Tip) {
 	sn := &s.snapshot
 	sn.tip = t
-	sn.over = m.replaced(&s.logs, t)
-	sn.overBy = s.logs.by
+	sn.oldLogEnd = m.replaced(&s.logs, t)
+	sn.oldLogBy = s.logs.by
 	sn.by = m.by
-	sn.judged = false
+	sn.oldLogChecked = false
 	after := Logs{by: m.by, any: s.logs.any}
 	keepsCommitted := Unknown
 	if !after.any {
@@ -171,7 +171,7 @@ func (m *Machine) installIntoLogs(s *server, t Tip) {
 		m.finish(b, sprintf("installs a snapshot up to %d", m.written(t.Index)), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
 	}
 	// The old log may show again, unless this line shows the new one or its write, or has a finding.
-	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.quiet
+	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.lineHasFinding
 	s.logs = after
 	m.allowLogsOnDisk(s)
 }
@@ -180,8 +180,8 @@ func (m *Machine) installIntoLogs(s *server, t Tip) {
 // may show that log until it has loaded the snapshot. Term 0 is unknown.
 func (m *Machine) updateLoading(s *server, index, term uint64) {
 	sn := &s.snapshot
-	oldTerm, _ := m.Lineage.Term(sn.over)
-	showsOldLog := index == sn.over.Index && (term == 0 || term == oldTerm)
+	oldTerm, _ := m.Lineage.Term(sn.oldLogEnd)
+	showsOldLog := index == sn.oldLogEnd.Index && (term == 0 || term == oldTerm)
 	loaded := s.commit.Lo.N >= sn.tip.Index || s.startedAt >= sn.by.Ref
 	sn.loading = sn.loading && showsOldLog && !loaded
 }
@@ -246,11 +246,11 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	at, _ := m.Lineage.At(sn.tip, index)
 	b.Message = sprintf("leader %s sent %s entry %d@%d; the snapshot up to %s that it has installed has %s there",
 		m.Name(s.id), m.Name(m.action.Message.To), m.written(index), term, m.TipText(sn.tip), m.TipText(at))
-	m.because(b, sn.overBy, "log "+m.TipText(sn.over))
-	m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.over), m.TipText(sn.tip)))
-	if m.Lineage.HasTerm(sn.over, index, term) == Holds {
+	m.because(b, sn.oldLogBy, "log "+m.TipText(sn.oldLogEnd))
+	m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.oldLogEnd), m.TipText(sn.tip)))
+	if m.Lineage.HasTerm(sn.oldLogEnd, index, term) == Holds {
 		b.Help = sprintf("it may have kept its old log, which ended at %s, when it installed the snapshot (Raft Figure 13, rule 7)",
-			m.TipText(sn.over))
+			m.TipText(sn.oldLogEnd))
 	}
 }
 
@@ -273,7 +273,7 @@ func (m *Machine) checkBeginsAt(s *server, first uint64, rule *Rule) {
 // hasNoSnapshot reports whether s has started without a snapshot, and has neither taken nor received one since.
 func (m *Machine) hasNoSnapshot(s *server) bool {
 	sn := &s.snapshot
-	mayBeOffered := len(sn.offers.of) > 0 || sn.offers.unlisted != 0 || s.anyRequest
+	mayBeOffered := len(sn.allReceived.of) > 0 || sn.allReceived.unlisted != 0 || s.hasUnseenRequests
 	allAreShown := m.believes(ShowsSnapshots|ShowsReceives) && m.Group.Profile.BootstrapTerm == 0
 	noneWasShown := sn.covers.Lo.N == 0 && sn.covers.open()
 	noneHasArrived := allAreShown && !mayBeOffered
@@ -284,23 +284,23 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 // first index.
 func (m *Machine) checkDiscardsOldLog(s *server, first uint64) {
 	sn := &s.snapshot
-	if sn.over.Index == 0 || sn.judged || first == 0 { // the old log is unknown, it has been checked, or first is not shown
+	if sn.oldLogEnd.Index == 0 || sn.oldLogChecked || first == 0 { // the old log is unknown, it has been checked, or first is not shown
 		return
 	}
-	lastCovered := min(sn.over.Index, sn.tip.Index) // the last old entry that the snapshot covers
-	truth := m.Lineage.Same(sn.over, sn.tip, lastCovered)
+	lastCovered := min(sn.oldLogEnd.Index, sn.tip.Index) // the last old entry that the snapshot covers
+	truth := m.Lineage.Same(sn.oldLogEnd, sn.tip, lastCovered)
 	if first > lastCovered { // the old entries are gone
 		truth = Holds
 	}
 	if b := m.breaks(SnapshotReplacesLog, s, truth); b != nil {
 		b.Message = sprintf("server %s keeps entries %d to %d of its old log, which ended at %s, under the snapshot up to %s that it has installed; the two contradict each other",
-			m.Name(s.id), m.written(first), m.written(lastCovered), m.TipText(sn.over), m.TipText(sn.tip))
-		m.because(b, sn.overBy, "log "+m.TipText(sn.over))
-		m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.over), m.TipText(sn.tip)))
-		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(sn.over))
+			m.Name(s.id), m.written(first), m.written(lastCovered), m.TipText(sn.oldLogEnd), m.TipText(sn.tip))
+		m.because(b, sn.oldLogBy, "log "+m.TipText(sn.oldLogEnd))
+		m.because(b, sn.by, sprintf("log %s→%s", m.TipText(sn.oldLogEnd), m.TipText(sn.tip)))
+		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(sn.oldLogEnd))
 		b.Help = "if it becomes leader, it may send these entries as if they were committed"
 		b.Fields = []Field{FieldEntryIndex, FieldSnapshotIndex}
 		m.finish(b, sprintf("keeps its log from %d on", m.written(first)))
 	}
-	sn.judged = true
+	sn.oldLogChecked = true
 }

@@ -34,21 +34,21 @@ func (o *offers) add(msg *Message) {
 
 // markOffersComplete notes that the list is complete from here on: s has no unseen request left that could bring a snapshot.
 func (s *server) markOffersComplete() {
-	if o := &s.snapshot.offers; !o.complete {
+	if o := &s.snapshot.allReceived; !o.complete {
 		o.complete = true
-		o.unlisted = max(o.unlisted, s.snapshot.waits.N)
+		o.unlisted = max(o.unlisted, s.snapshot.pendingIndex.N)
 	}
 }
 
 // wasOffered reports whether s has received a snapshot that ends with index@term. Term 0 is unknown.
 func (m *Machine) wasOffered(s *server, index, term uint64) Truth {
-	o := &s.snapshot.offers
+	o := &s.snapshot.allReceived
 	same := func(e offer) bool {
 		termIsUnknown := e.term == 0 || term == 0
 		return e.index == index && (e.term == term || termIsUnknown)
 	}
 	mayBeUnlisted := !o.complete || index <= o.unlisted
-	mayLackLine := s.anyRequest || !m.seesReceipts() || m.electionsOnly()
+	mayLackLine := s.hasUnseenRequests || !m.seesReceipts() || m.electionsOnly()
 	unseen := mayBeUnlisted || mayLackLine
 	return Is(slices.ContainsFunc(o.of, same)).unless(unseen)
 }
@@ -65,7 +65,7 @@ func (m *Machine) checkInstallsOffered(s *server, index, term uint64) {
 		end = m.position(index, term)
 	}
 	b.Message = sprintf("server %s installed a snapshot up to %s; it has received no such snapshot", m.Name(s.id), end)
-	if r := &s.snapshot.offered; r.Type != NoMessage {
+	if r := &s.snapshot.lastReceived; r.Type != NoMessage {
 		m.becauseSent(b, r)
 	}
 	b.Allowed = "installing a snapshot that a leader has sent"

@@ -21,8 +21,8 @@ func (m *Machine) checkClaimToLead(s *server, request *Message) {
 	if leader == s.id || !m.isOrderedRun() { // s has won, or its votes need not be on earlier lines
 		return
 	}
-	m.was = m.State(s.id) // a finding prints this state, and no step has set it for a call
-	if leader != Nil {    // Election Safety reports it
+	m.stateBefore = m.State(s.id) // a finding prints this state, and no step has set it for a call
+	if leader != Nil {            // Election Safety reports it
 		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: request.Term})
 	} else if m.believes(ShowsVote) {
 		m.checkSenderHasWon(s, s, request) // s stands for the receiver too, so that its own voters are counted

@@ -77,7 +77,7 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 	case truth == Unknown && !isExcused:
 		m.checkVotersHaveSource(s, c)
 	}
-	if len(m.changes) == 0 { // the rule has had nothing to check
+	if len(m.configEntries) == 0 { // the rule has had nothing to check
 		return
 	}
 	if b := m.breaks(configFromLog, s, truth.unless(isExcused)); b != nil {
@@ -89,7 +89,7 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) {
 	l, one := s.logs.one()
 	logIsShown := one && l.isFullyKnown() && c.Has&HasLastIndex != 0
-	if len(m.changes) == 0 || !logIsShown {
+	if len(m.configEntries) == 0 || !logIsShown {
 		return due, Unknown
 	}
 	// The entries up to applied must have taken effect, and those up to committed may have.
@@ -143,7 +143,7 @@ func (m *Machine) awaitsConfigEntry(c *State) bool {
 	if m.Group.Profile.ConfigOnApply || c.Role != Follower || m.by.kind() == Restart {
 		return false
 	}
-	return slices.ContainsFunc(m.changes, func(e configEntry) bool {
+	return slices.ContainsFunc(m.configEntries, func(e configEntry) bool {
 		return e.tip.Index > c.LastIndex && m.sameVoters(e.config, c.Config) && m.leaderLog(c.CurrentTerm, e.tip.Index) == e.tip
 	})
 }

@@ -12,8 +12,8 @@ func (m *Machine) nameOf(a *Action) string {
 	case a.Kind != Observe: // the line names its step
 	case a.Before.Has != 0:
 		return nameOfChange(&a.Before, a)
-	case m.Group.OfStates && a == m.action && m.was.Has != 0: // m.was is only for the current line
-		return nameOfChange(&m.was, a)
+	case m.Group.OfStates && a == m.action && m.stateBefore.Has != 0: // m.stateBefore is only for the current line
+		return nameOfChange(&m.stateBefore, a)
 	case m.Group.OfStates && m.Group.WholeRun:
 		return nameOfFirstState(a)
 	}

@@ -20,7 +20,7 @@ func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 		return
 	case !m.believes(ShowsReceives): // not every step has a line, so the entry may be on a missing one
 		return
-	case len(m.changes) == maxConfigEntries: // the list of entries is full, and may have dropped it
+	case len(m.configEntries) == maxConfigEntries: // the list of entries is full, and may have dropped it
 		return
 	case m.bootstrapEnd > 0 && m.sameVoters(c.Config, cmp.Or(m.firstConfig.config, c.Config)):
 		// A bootstrapped entry may have set the voters, and no first election has had others.

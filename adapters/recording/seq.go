@@ -18,8 +18,8 @@ type counting struct {
 	steps, jumps   int  // how often a number was the next one of its server, and how often a higher one
 }
 
-// numbersLines reports whether a number out of turn says something about the lines.
-func (c *counting) numbersLines() bool {
+// areLineNumbers reports whether a number out of turn says something about the lines.
+func (c *counting) areLineNumbers() bool {
 	return c.isOfEachServer && !c.isOtherKind && c.steps >= c.jumps
 }
 
@@ -66,7 +66,7 @@ func (r *stateReader) readSeq() (isOld bool) {
 		c.steps++
 	case seq > lines.last():
 		c.jumps++
-		if c.numbersLines() {
+		if c.areLineNumbers() {
 			flags = r.skipLines()
 		}
 	case (*lines)[len(*lines)-1] == numberedLine{seq, state}: // reading the same state again does no harm
@@ -86,19 +86,21 @@ func (r *stateReader) readSeq() (isOld bool) {
 // skipLines forgets the last state of a server whose next lines are missing, and returns the flags for the line after them.
 func (r *stateReader) skipLines() spec.ActionFlags {
 	isFirst := r.s.awaitsFirstState()
-	r.s.State, r.s.restartsNext, r.restarts = spec.State{}, false, r.isMarkedAsRestart()
+	r.s.State = spec.State{}
+	// The state that followed a restart line is among the missing ones. Only its own label makes this one a restart.
+	r.s.restartsNext, r.restarts = false, r.isMarkedAsRestart()
 	if isFirst || r.restarts { // the replay has no earlier number to compare it with
 		return spec.LinesLost | spec.SparseSeq
 	}
-	return 0
+	return 0 // without SparseSeq, the replay finds the gap by the numbers
 }
 
 // isEarlierLine reports whether a state whose number has passed can be the line of that number.
 func (r *stateReader) isEarlierLine(seq, state uint64) bool {
 	if at := r.s.numbered.find(seq); at >= 0 {
-		return r.s.numbered[at].state == state && r.g.counting.numbersLines()
+		return r.s.numbered[at].state == state && r.g.counting.areLineNumbers()
 	}
-	return r.g.counting.numbersLines() && r.numbers[keyTerm] <= r.s.terms.highest
+	return r.g.counting.areLineNumbers() && r.numbers[keyTerm] <= r.s.terms.highest // an earlier line has no later term
 }
 
 // hashOfValues returns a hash by which a repeated state is recognised. Of the log, only the length of its text counts.
@@ -124,7 +126,7 @@ func (g *group) countCall(text []byte, s *server, isRestart bool) (isOld bool) {
 	case seq == s.numbered.last()+1:
 		s.numbered.add(seq, 0)
 	case isRestart && seq <= s.numbered.last():
-		return g.counting.numbersLines()
+		return g.counting.areLineNumbers()
 	}
 	return false
 }

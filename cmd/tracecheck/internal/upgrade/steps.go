@@ -126,6 +126,9 @@ var Steps = []freeze.Step{
 	{Type: "internal/stall.Watcher", Do: renumberStalls},
 	{Type: "internal/stall.server", Do: joinShownFields},
 	freeze.Drop("internal/stall.server", "lastIndex", "lastApplied"),
+
+	// The fields of the machine and the replay are named by what they hold.
+	{Do: renameFields},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
