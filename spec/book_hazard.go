@@ -3,7 +3,7 @@ package spec
 import "slices"
 
 // This file records two things that change no verdict: risky steps of a library, and steps that lie outside the proof in
-// formal/Core.tla.
+// formal/core/Core.tla.
 
 // Hazard is a step that a library is known to take, and that is safe only by luck. It breaks no rule.
 type Hazard struct {

@@ -6,7 +6,7 @@ import "slices"
 //
 // A request for votes is a promise: the voter relies on the term and the log in it. A candidate that asks before it has
 // stored them may lose both in a crash, and campaign in the same term again. Two guards make this safe, as in the action Win of
-// formal/Core.tla: the winner must still have the log that it offered, and it must not win one term twice.
+// formal/core/Core.tla: the winner must still have the log that it offered, and it must not win one term twice.
 
 // maxWins is how many of its elections are remembered for a server whose disk may lack their terms.
 const maxWins = 8

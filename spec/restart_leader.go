@@ -1,7 +1,7 @@
 package spec
 
 // This file lets a leader go on leading its term after a restart, as openraft's does. If it has kept every entry of that term, the
-// others cannot tell its crash from a pause. The safety proof of formal/Core.tla does not cover this step, so the report names it as
+// others cannot tell its crash from a pause. The safety proof of formal/core/Core.tla does not cover this step, so the report names it as
 // an assumption.
 
 // tryResuming reports whether s takes up its leadership in its first step after a restart, and replays that.

@@ -77,7 +77,7 @@ func (m *Machine) checkHoldsShownEntries(s *server, c *State, ofTerm *Run) {
 type firstCommit struct{ after, term uint64 }
 
 // noteCommitTerm keeps m.firstCommits, and compares the state c with them. A follower of term 2 may know of a commit of term 3, because
-// a pre-vote can relay it. The safety proof of formal/Core.tla does not cover that, so the report names it as an assumption.
+// a pre-vote can relay it. The safety proof of formal/core/Core.tla does not cover that, so the report names it as an assumption.
 func (m *Machine) noteCommitTerm(s *server, c *State) {
 	for i := range m.firstCommits {
 		switch first := &m.firstCommits[i]; {
