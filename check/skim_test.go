@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"flag"
+	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -136,4 +138,32 @@ func readWith(t *testing.T, source Source, w Watcher) (o outcome) {
 	}
 	o.text = text.String()
 	return o
+}
+
+// TestSparseLogIsSkimmed: routine lines that lie seconds apart are passed over too, and still date a crash. The new process writes
+// some of them before it says that it starts.
+func TestSparseLogIsSkimmed(t *testing.T) {
+	var text []byte
+	at := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	write := func(lines int, pause time.Duration, message string) {
+		for range lines {
+			at = at.Add(pause)
+			text = fmt.Appendf(text, `{"level":"info","ts":%q,"caller":"etcdserver/server.go:1","msg":%q}`+"\n", at.Format(time.RFC3339Nano), message)
+		}
+	}
+	for range 2 {
+		write(1, time.Hour, "compact tree index")
+		write(5, time.Millisecond, "compact tree index")
+		write(1, time.Millisecond, "starting an etcd server")
+		write(1, time.Millisecond, "1abae318bc589329 became follower at term 2")
+		write(3000, 2*time.Second, "compact tree index")
+	}
+	path := filepath.Join(t.TempDir(), "n1.log")
+	require.NoError(t, os.WriteFile(path, text, 0o600))
+
+	whole := readWith(t, Source{Path: path}, Watcher{Line: func(*ingest.Record) error { return nil }})
+	skimmed := readWith(t, Source{Path: path}, Watcher{})
+	require.Contains(t, skimmed.text, "line 3008 its last line")
+	require.Equal(t, whole.text, skimmed.text)
+	require.Less(t, skimmed.decoded, skimmed.lines/20)
 }

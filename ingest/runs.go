@@ -2,7 +2,11 @@ package ingest
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
+
+	"github.com/tracecheck/tracecheck/internal/skipped"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // runs applies a [Skim] to the lines of one log. It says where a run of quiet lines may go on, and where it must end.
@@ -14,7 +18,12 @@ type runs struct {
 	inRun     bool  // the last delivered line was quiet, and had a time
 	delivered int64 // that time
 	latest    int64 // the time of the last line of the run so far
+
+	times []skipped.Time // of the lines of the run that a negative [Skim.Every] has left out
 }
+
+// mostTimes is after how many such times a run ends, so that it takes little memory.
+const mostTimes = 256
 
 // search finds out whether a line is quiet. If so, it returns its time, or 0 if it has none or that is of no interest.
 func (r *runs) search(rec *Record, words Words) (time int64) {
@@ -38,16 +47,30 @@ func (r *runs) timeOf(line []byte) int64 {
 
 // admits reports whether a quiet line with this time may stand for those since the last delivered one.
 func (r *runs) admits(time int64) bool {
-	return r.inRun && (r.Every == 0 || time >= r.latest && time-r.delivered < int64(r.Every))
+	hasRoom := time-r.delivered < int64(r.Every) || r.Every < 0 && len(r.times) < mostTimes
+	return r.inRun && (r.Every == 0 || time >= r.latest && hasRoom)
+}
+
+// date keeps the time of the last line of the run, if the line that takes its place is too late to stand for it.
+func (r *runs) date(last spec.Ref, next int64) {
+	if r.Every < 0 && next-r.delivered >= int64(-r.Every) {
+		_, line := SplitRef(last)
+		r.times, r.delivered = append(r.times, skipped.Time{Line: line, At: r.latest}), r.latest
+	}
 }
 
 // wants reports whether the text of a line is needed, although it could be skipped after so many others.
-func (r *runs) wants(line []byte, skipped uint64) bool {
-	return r.Keeper != nil && r.Keeper.Keep(line, skipped == 0)
+func (r *runs) wants(line []byte, before uint64) bool {
+	return r.Keeper != nil && r.Keeper.Keep(line, before == 0)
 }
 
 // end notes that the last line of a run is delivered. The next run may follow at once.
-func (r *runs) end() { r.delivered = r.latest }
+func (r *runs) end(last *Record) {
+	r.delivered = r.latest
+	if len(r.times) > 0 {
+		last.Parsed, r.times = slices.Clone(r.times), r.times[:0]
+	}
+}
 
 // pass notes that a line is delivered by itself. It may begin a run.
 func (r *runs) pass(rec *Record, time int64) {

@@ -195,7 +195,7 @@ func sweepsAlike(t *testing.T, text []byte) {
 		return records
 	}
 	for _, spooled := range []bool{false, true} {
-		for _, every := range []time.Duration{0, time.Second} {
+		for _, every := range []time.Duration{0, time.Second, -time.Second} {
 			want := read(Skim{Words: votes{byLine: true}, Following: 1, Every: every}, spooled)
 			require.Equal(t, want, thinned(open(spooled), Skim{Words: votes{}, Following: 1, Every: every}))
 			got := read(Skim{Words: votes{}, Following: 1, Every: every}, spooled)

@@ -207,7 +207,7 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	if s.seconds != 0 && sameSecond((*[19]byte)(line[at:]), &s.second) {
 		return withFraction(s.seconds, line, at+19), true
 	}
-	if text := line[at : at+10]; !bytes.Equal(text, s.day[:]) {
+	if text := line[at : at+10]; [10]byte(text) != s.day {
 		if text[4] != text[7] || !dateMark(text[4]) {
 			return Stamp{}, false
 		}

@@ -145,10 +145,11 @@ const longestRun = 1 << 30
 func (l *ThinLog) extend(time int64) bool {
 	last := &l.last
 	if l.holds && l.admits(time) && !l.wants(last.Data, last.Skipped) && last.SkippedBytes < longestRun {
+		l.date(last.Ref, time)
 		last.Skipped++
 		last.SkippedBytes += uint64(len(last.Data) + 1)
 	} else if l.flush(); l.admits(time) {
-		last.Skimmed, l.holds = Skimmed{Searched: true, Quiet: true}, true
+		last.Skimmed, last.Parsed, l.holds = Skimmed{Searched: true, Quiet: true}, nil, true
 	} else {
 		return false
 	}
@@ -172,7 +173,7 @@ func (l *ThinLog) own() {
 func (l *ThinLog) flush() {
 	if l.holds {
 		l.own()
-		l.end()
+		l.end(&l.last)
 		l.holds = false
 		l.deliver(&l.last)
 	}

@@ -20,6 +20,12 @@ func (r Run) Cut(n uint64) (first, rest Run) {
 	return Run{r.Log, r.After, n}, Run{r.Log, r.After + n, r.Lines - n}
 }
 
+// Time is all that is left of a skipped line that shows its writer to be running.
+type Time struct {
+	Line uint64 // its number in the file
+	At   int64  // in ns since 1970, as the line has it
+}
+
 // Line is a line that is read again.
 type Line struct {
 	Source string // the name of its file

@@ -37,6 +37,9 @@ func MatchAhead(steers func(key string) bool) ingest.Parser {
 		}
 		m.lines, m.values = slices.Grow(m.lines[:0], len(records)), m.values[:0]
 		for i := range records {
+			if records[i].Quiet { // no decoder looks into it
+				continue
+			}
 			text := View(records[i].Data)
 			if t := p.trie.match(text); t != nil {
 				records[i].Parsed = m.add(t, p.trie.found[:t.holes])

@@ -66,10 +66,13 @@ func (s *Stream) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
 
 func (s *Stream) Flaws() []spec.Breach { return s.flaws() }
 
-func (s *Stream) SkipQuiet() { s.Skim(s.Skimming(SignOfLife)) }
+func (s *Stream) SkipQuiet() { s.Skim(s.Skimming(TimeOfLife)) }
 
 // SignOfLife is how often a log of a cluster delivers a quiet line. It stays below the shortest pause that counts in the story.
 const SignOfLife = 450 * time.Millisecond
+
+// TimeOfLife asks for only the times of those lines. That is enough for a log that need not take turns with others.
+const TimeOfLife = -SignOfLife
 
 // Skimming says which lines the decoder does not need. For every, see [ingest.Skim].
 func (l *Decoder) Skimming(every time.Duration) ingest.Skim {

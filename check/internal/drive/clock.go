@@ -8,13 +8,15 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// clock reads the time of the current line. That is slow, so the story asks only at important lines.
+// clock reads the time of the current line.
 type clock struct {
 	line   *ingest.Record
 	merged *merge.Merge // the logs that are read together, which know the times of their lines; nil for one log
 	stamps ingest.Stamps
 	year   int   // for the times that lack one; 0 if no line has shown it
 	latest int64 // of all times that were read
+
+	skipped int64 // the time of the current line while that is a skipped one; otherwise 0
 }
 
 // read returns nanoseconds since 1970, or 0 if the line has no time.
@@ -31,7 +33,13 @@ func (c *clock) ofLine() int64 {
 	case c.line == nil:
 		return 0
 	}
-	stamp, _ := c.stamps.Of(c.line)
+	stamp := ingest.Stamp{Time: c.skipped}
+	if stamp.HasYear() {
+		return stamp.Time
+	}
+	if c.skipped == 0 {
+		stamp, _ = c.stamps.Of(c.line)
+	}
 	if stamp.HasYear() {
 		c.year = time.Unix(0, stamp.Time).UTC().Year()
 	} else if stamp.Time != 0 && c.year != 0 {

@@ -8,6 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -54,6 +55,7 @@ func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
 	if d.story == nil {
 		return
 	}
+	d.skippedForStory(rec)
 	a.Ref = rec.Ref
 	n := &a.Note
 	adapters.ReadCause(rec.Data, n)
@@ -69,6 +71,17 @@ func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
 	default:
 		d.story.Lives(spec.Nil, rec.Ref)
 	}
+}
+
+// skippedForStory tells the story when the lines were written that skimming has skipped before a quiet one.
+func (d *Driver) skippedForStory(rec *ingest.Record) {
+	times, _ := rec.Parsed.([]skipped.Time)
+	source, _ := ingest.SplitRef(rec.Ref)
+	for _, t := range times {
+		d.clock.skipped = t.At
+		d.story.Lives(spec.Nil, ingest.MakeRef(source, t.Line))
+	}
+	d.clock.skipped = 0
 }
 
 // alarmForStory tells the story what an alarm says about the process.

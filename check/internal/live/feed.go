@@ -231,7 +231,7 @@ func (r *feedReader) add(prefix string, rec *ingest.Record) {
 	r.text = append(r.text, rec.Data...)
 	d.lines = append(d.lines, prefixedLine{prefix, *rec})
 	line := &d.lines[len(d.lines)-1]
-	line.Ref, line.Parsed = ingest.MakeRef(r.piece, number), nil
+	line.Ref = ingest.MakeRef(r.piece, number)
 }
 
 // send gives the next delivery to the loop, which may keep the texts of its lines. Until here, only their lengths are valid.

@@ -57,7 +57,7 @@ func (g *liveLog) skimming() ingest.Skim {
 	case t.merged != nil:
 		return t.merged.Skimming(g.queue.server)
 	default:
-		return t.single.Skimming(decode.SignOfLife)
+		return t.single.Skimming(decode.TimeOfLife)
 	}
 }
 

@@ -38,7 +38,7 @@ var may = map[string][]string{
 	"invariants":  {"spec"},
 	"replay":      {"stall", "startover", "invariants", "judge", "assume", "spec"},
 	"order":       {"spec"},
-	"ingest":      {"recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
+	"ingest":      {"skipped", "recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
