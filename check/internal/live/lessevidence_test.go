@@ -181,6 +181,18 @@ func TestLessEvidence(t *testing.T) {
 	require.Greater(t, 8*decided, tried, "the parts show too little to prove anything")
 }
 
+// TestAlarmLeavesHealthUnknown: a cluster whose data differ may reject all requests, although its members hear each other.
+func TestAlarmLeavesHealthUnknown(t *testing.T) {
+	logs := logsIn(t, storyData+"states/etcd-links-healed")
+	require.Equal(t, health.Works, assertOneHealth(t, logs, "the recording"))
+
+	lines := logs[0].lines
+	stamp := regexp.MustCompile(`"ts":"[^"]+"`).Find(lines[len(lines)-1])
+	const alarm = `{"level":"warn",%s,"caller":"etcdserver/apply.go:753","msg":"alarm raised","alarm":"CORRUPT","from":"0"}`
+	logs[0].lines = append(lines, fmt.Appendf(nil, alarm, stamp))
+	require.Equal(t, health.Unknown, assertOneHealth(t, logs, "the recording with an alarm"))
+}
+
 // assertOneHealth demands that a watcher's last health is that of its closing report, and of the same bytes as a file. It returns that
 // health. The watcher's clock stands still, because a silence after the last line is evidence that a file does not have.
 func assertOneHealth(t *testing.T, logs []serverLog, what string) health.Word {
