@@ -50,6 +50,18 @@ var recordedHealths = []struct {
 	{"../samples/nuraft/recorded-quorum-back/trace/node3.log.gz", "", health.Unknown, "server 3 leads"},
 	// The complaints stop 19 seconds before this log ends, and the log of that peer is not given.
 	{"testdata/present/late-start/node2.log.gz", "", health.Unknown, "could not be reached"},
+	// This leader logs only errors, so its log ends when its peer is back.
+	{"testdata/alone/seaweedfs-only-errors.log.gz", "", health.Unknown, "could not be reached"},
+	// The leader of Consul left, and was removed. It still asked this follower for votes.
+	{"testdata/alone/consul-follower.log.gz", "", health.Unknown, "consul-3 leads"},
+	// A follower was restarted. The leader's complaints stop five seconds before its log ends.
+	{"testdata/alone/consul-peer-back.log.gz", "", health.Unknown, "consul-2 leads"},
+	// This server of Nomad lost its leader, and was then wiped and removed. The others work on.
+	{"testdata/alone/nomad-wiped.log.gz", "", health.Unknown, "came back without its data"},
+	// A peer was restarted. It is last missed 23 seconds before this log ends.
+	{"../samples/dqlite/1.11-wiped/trace/n3.log.gz", "", health.Unknown, "could not be reached"},
+	// A peer was killed, and paused 40 seconds after its return. It leads at the end.
+	{"../samples/dqlite/1.11-healthy-trace/trace/n3.log.gz", "", health.Unknown, "could not reach"},
 	// SeaweedFS logs only the errors of hashicorp/raft. Its third server started ten seconds late.
 	{"testdata/present/late-start", "", health.Unknown, "--node NAME=FILE"},
 	// Its leader was killed, and the next one complains to the end.
@@ -93,6 +105,21 @@ func TestRecordedHealth(t *testing.T) {
 			r, summary := checkRecorded(t, c.logs, c.mapping)
 			require.Equal(t, c.want, r.Health.Word(), summary)
 			require.Contains(t, summary, c.says)
+		})
+	}
+}
+
+// TestEndedWriterNamesNoLeader: a follower that has ended does not know who leads now.
+func TestEndedWriterNamesNoLeader(t *testing.T) {
+	for what, log := range map[string]string{
+		"it panics under a second id": "testdata/mistakes/etcd-cloned-folder/n2.log.gz",
+		"it is removed":               "testdata/alone/etcd-removed.log.gz",
+		"it has several groups":       "../samples/rabbitmq-ra/4.2-members/trace/n2.log.gz",
+	} {
+		t.Run(what, func(t *testing.T) {
+			r, summary := checkRecorded(t, log, "")
+			require.NotRegexp(t, `At the end[^,]*, \S+ (leads|follows)`, summary)
+			require.Equal(t, health.Unknown, r.Health.Word())
 		})
 	}
 }

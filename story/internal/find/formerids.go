@@ -18,7 +18,7 @@ type formerID struct {
 func formerIDs(w *record.Watch) map[string]formerID {
 	removed := firstRemovals(w)
 	all := make(map[string]formerID)
-	if !w.Merged || len(removed) == 0 {
+	if w.SharedLog() || len(removed) == 0 {
 		return all
 	}
 	writers := make(map[*record.Process]string)

@@ -16,7 +16,7 @@ import (
 
 // identifyNamelessLogs makes each such member an earlier name of the server of that log.
 func (q *analysis) identifyNamelessLogs(w *record.Watch) {
-	if !w.Merged || q.skewed {
+	if q.skewed {
 		return
 	}
 	type pair struct{ log, member string }

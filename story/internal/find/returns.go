@@ -19,7 +19,7 @@ import (
 // returns finds the line of another log that shows a server back after its own log has ended.
 func (q *analysis) returns(s *server) {
 	gone := s.goneSince()
-	if !q.merged || gone == forever {
+	if gone == forever {
 		return
 	}
 	signs := s.reached.after(gone + 1).where(s.isNoLateContact)

@@ -115,8 +115,9 @@ func (c *Cluster) backAt(l *link) record.Place {
 		return s.lastLine()
 	}
 	at := record.Later(record.Later(l.Answered, s.Started()), l.writerRejoined())
-	if !c.isLogGiven(s) { // no line could show its start, so its answer in an election must do
-		at = record.Later(at, l.voted)
+	if !c.isLogGiven(s) { // no line could show its start
+		at = record.Later(at, l.voted)          // so its answer in an election must do
+		at = record.Later(at, l.from.Started()) // and it may have come back while the witness was down
 	}
 	lacksThisLeader := slices.ContainsFunc(c.leads, func(led *lead) bool {
 		return led.leader == l.from && record.Between(led.Elected, s.LastAlone) > limit.Settling
@@ -172,16 +173,29 @@ func (c *Cluster) goesOn(l *link) bool {
 		return true
 	}
 	isSilent := s.isSilentSince(missed.First)
-	if missed.Length() < limit.Overlooked || missed.Lines < intervalsMissed {
+	mayBeOfTwoFaults := !c.isLogGiven(s) && missed.Interval() > limit.Probing // it may have been back in between
+	if missed.Length() < limit.Overlooked || missed.Lines < intervalsMissed || mayBeOfTwoFaults {
 		mayNotRepeat := l.Cause == spec.Refused || !c.System.MissesFollowers()
 		hasLogEnded := isSilent && s.log != nil
-		return c.age(missed.Last) <= limit.Probing || hasLogEnded && mayNotRepeat
+		return c.age(missed.Last) <= c.timeToRepeat(s) || hasLogEnded && mayNotRepeat
 	}
 	patience := limit.Settling
-	if isSilent && c.isLogGiven(s) {
+	switch {
+	case !c.isLogGiven(s):
+		patience = limit.Overlooked // the end of the complaints may be the only sign of its return
+	case isSilent:
 		patience = limit.Backoff // a leader waits longer each time, and the logs may have been copied one after the other
 	}
 	return c.age(missed.Last) <= max(patience, min(intervalsMissed*missed.Interval(), limit.Probing), 3*missed.Interval()/2)
+}
+
+// timeToRepeat returns for how long complaints about a server hold, if they show no pace.
+func (c *Cluster) timeToRepeat(s *server) limit.Span {
+	wouldShowReturn := c.isLogGiven(s) || c.System.MissesPeers()
+	if wouldShowReturn {
+		return limit.Probing
+	}
+	return limit.Quiet
 }
 
 // showsAway reports whether the complaints over a link are enough to blame the peer. A server that writes on and says nothing of
@@ -193,9 +207,12 @@ func (c *Cluster) showsAway(l *link) bool {
 	if c.Skewed {
 		return c.leadsNow(witness) && lasted >= limit.Settling
 	}
-	isSilent := s.isSilentSince(since) && !c.hasLostOnlyOneLink(l)
+	isHeardOf := !c.isLogGiven(s) && record.Between(since, s.reached()) > limit.ClockSlack // its requests stand for its lines
+	isSilent := s.isSilentSince(since) && !isHeardOf && !c.hasLostOnlyOneLink(l)
 	isRefused := l.Cause == spec.Refused
 	switch {
+	case c.logsOnlyFailures(l) && !c.isPeerLogGiven(witness): // it ends in a complaint either way, and no other log shows how old that is
+		return false
 	case c.isLogGiven(s) && c.isReplacedSilently(s) && isAfter(l.Missed.Last, s.lastLine()): // had it run, it would have said that it steps down
 		return true
 	case isSilent && witness.staysAlone(): // a candidate need not log each failure. A firewall may close a connection too
@@ -207,6 +224,13 @@ func (c *Cluster) showsAway(l *link) bool {
 		return lasted >= c.timeToBlame(l) && !witness.isAlone() && !c.mayBeCutOff(witness)
 	}
 	return false
+}
+
+// logsOnlyFailures reports whether a leader has missed a peer since before it is seen to lead, and has not logged its election.
+func (c *Cluster) logsOnlyFailures(l *link) bool {
+	return !l.from.logsRecovery() && slices.ContainsFunc(c.leads, func(led *lead) bool {
+		return led.leader == l.from && l.Missed.First.Time < led.Elected.Time
+	})
 }
 
 // isLeaderAmongSilent reports whether a former leader alone writes, and each other member has an empty log. Had they only lost their

@@ -25,7 +25,8 @@ type Setting struct {
 // Cluster is the present with its names resolved.
 type Cluster struct {
 	Setting
-	watch *record.Watch
+	watch    *record.Watch
+	isShared bool // several servers write into one log
 
 	servers []*server // those with a log first
 	named   map[string]*server
@@ -48,6 +49,8 @@ type server struct {
 
 	hasID       bool // the lines give it an id or an address
 	isOnlyNamed bool // no line says more of it than its name
+
+	mayHaveExited bool // the log that has its lines, which others may share, ends with the end of a process
 }
 
 // lead is the latest election of a group.
@@ -58,7 +61,7 @@ type lead struct {
 
 // Read resolves the names of the present.
 func Read(w *record.Watch, s Setting) *Cluster {
-	c := &Cluster{Setting: s, watch: w, named: make(map[string]*server), addresses: w.LatestAddresses()}
+	c := &Cluster{Setting: s, watch: w, isShared: w.SharedLog(), named: make(map[string]*server), addresses: w.LatestAddresses()}
 	c.readWriters()
 	for _, s := range slices.Clone(c.servers) {
 		c.readLinks(s)
@@ -79,20 +82,21 @@ func (c *Cluster) server(name string) *server {
 
 // readWriters finds the servers that have lines of their own.
 func (c *Cluster) readWriters() {
-	w, isShared := c.watch, c.watch.SharedLog()
+	w := c.watch
 	for _, p := range w.Logs() {
 		c.end = record.Later(c.end, p.Last)
 		if p.First.Known() && (!c.first.Known() || p.First.Time < c.first.Time) {
 			c.first = p.First
 		}
-		if s := c.named[w.NameOfLog(p)]; !isShared && (s == nil || s.log.Last.Time <= p.Last.Time) {
+		if s := c.named[w.NameOfLog(p)]; !c.isShared && (s == nil || s.log.Last.Time <= p.Last.Time) {
 			s = c.server(w.NameOfLog(p))
-			s.log, s.Member = p, p.Now.Dated()
+			s.log, s.Member, s.mayHaveExited = p, p.Now.Dated(), record.EndsWithExit(p)
 		}
 	}
-	if isShared {
+	if c.isShared {
 		for _, writer := range w.Present().Writers {
-			c.server(w.Label(writer.Name)).Member = writer.Member
+			s := c.server(w.Label(writer.Name))
+			s.Member, s.mayHaveExited = writer.Member, slices.ContainsFunc(w.Logs(), record.EndsWithExit)
 		}
 	}
 }
@@ -124,7 +128,7 @@ func (c *Cluster) leaderOf(l *record.Lead) *server {
 	name := c.watch.LeaderOf(l)
 	successor := c.named[record.BareName(name)]
 	switch {
-	case l.IsOwn && c.watch.Merged:
+	case l.IsOwn && c.watch.Merged: // a single stream may have another server in each group
 		return c.server(c.watch.NameOfLog(l.Log))
 	case successor != nil && successor.log != nil && c.server(name).isRemoved():
 		return successor
@@ -166,7 +170,10 @@ func (c *Cluster) emptyLogs() (paths []string) {
 	return paths
 }
 
-func (c *Cluster) hasSeveralLogs() bool { return c.watch.Merged || c.emptyLogs() != nil }
+// isPeerLogGiven reports whether the log of any other server is given, even an empty one.
+func (c *Cluster) isPeerLogGiven(s *server) bool {
+	return c.emptyLogs() != nil || c.any(func(peer *server) bool { return peer != s && peer.log != nil })
+}
 
 // isLogGiven reports whether the lines of a server would be here if it had written any. Only then does its silence mean something.
 func (c *Cluster) isLogGiven(s *server) bool {

@@ -17,7 +17,8 @@ type link struct {
 	voted    record.Place // the peer last answered a request for its vote
 }
 
-// readLinks files what a server says about its peers. Among several logs, a name that no line explains may be that of a client.
+// readLinks files what a server says about its peers. A name that no line explains counts as a further server, unless it may be that
+// of one whose log is given.
 func (c *Cluster) readLinks(s *server) {
 	w := c.watch
 	inOrder := func(a, b record.ServerRef) int {
@@ -33,7 +34,7 @@ func (c *Cluster) readLinks(s *server) {
 		if s.log != nil {
 			l.voted = record.Later(l.voted, s.log.Answers[peer])
 		}
-		if w.Knows(peer) || !c.hasSeveralLogs() {
+		if w.Knows(peer) || !c.isPeerLogGiven(s) {
 			l.to = c.server(l.peer)
 		}
 	}

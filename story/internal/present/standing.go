@@ -106,12 +106,13 @@ func isAmong(all []Standing, s *server) bool {
 // Witness returns how the last writer of the only log stands, or nil.
 func (c *Cluster) Witness() *Standing {
 	writers := c.where(func(s *server) bool { return s.HasSpoken })
-	isOneLog := !c.watch.Merged && c.Basis.Under().Of(assume.OneWriter) == nil
-	if !isOneLog || c.HasSeveralGroups() || writers == nil {
+	mayHaveOtherLogs := len(c.watch.Logs()) > 1 || c.Basis.Under().Of(assume.OneWriter) != nil
+	if mayHaveOtherLogs || c.HasSeveralGroups() || writers == nil {
 		return nil
 	}
 	last := slices.MaxFunc(writers, func(a, b *server) int { return int(record.Between(b.lastLine(), a.lastLine())) })
-	if now := c.standingOf(last); now.Stance != "" {
+	mayBeOutdated := c.isShared && last.mayHaveExited // the last line does not say whose process ends
+	if now := c.standingOf(last); now.Stance != "" && !mayBeOutdated {
 		return &now
 	}
 	return nil

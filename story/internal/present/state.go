@@ -126,7 +126,7 @@ func (now *State) isAway(s *server) bool {
 func (c *Cluster) followLast(now *State, last *lead) {
 	leader := last.leader
 	now.GroupState, now.Elected, now.Stranded = c.stateOf(last), last.Elected, c.stranded()
-	if !c.isLogged(leader) && !c.isFollowed(now, leader) {
+	if !c.isWitnessed(leader) {
 		now.Leader, now.Term = "", 0
 	}
 	if now.Leader != "" && now.Stranded != nil && record.Between(now.Stranded.Since, leader.lastLine()) >= limit.Quiet {
@@ -183,11 +183,11 @@ func (c *Cluster) mayFollowUnseen(now *State) bool {
 	return c.any(hasYielded) && c.any(mayHaveWon) && !c.majority(now.isAway)
 }
 
-// isFollowed reports whether some log shows a server that runs, and has not lost a leader whose own log is missing.
-func (c *Cluster) isFollowed(now *State, leader *server) bool {
-	return c.any(func(s *server) bool {
-		runs := s.HasSpoken && !now.isAway(s) && !c.hasEndedLog(s)
-		hasLeader := !s.isAlone() && !s.staysAlone() && !s.mayHaveLeft()
+// isWitnessed reports whether some log would show the loss of a leader: its own, or that of a server that runs and still follows it.
+func (c *Cluster) isWitnessed(leader *server) bool {
+	return c.isLogged(leader) || c.any(func(s *server) bool {
+		runs := s.HasSpoken && c.absenceOf(s) == nil && !c.hasEndedLog(s)
+		hasLeader := !s.isAlone() && !s.staysAlone() && !s.mayHaveLeft() && !s.isRemoved()
 		return s != leader && runs && hasLeader
 	})
 }
@@ -195,7 +195,7 @@ func (c *Cluster) isFollowed(now *State, leader *server) bool {
 // mayHaveLeft reports whether a server's log ends in a campaign, or with the end of a process. A candidate may still hear a deposed
 // leader, and that an earlier process has outlived a failed start is only a guess.
 func (s *server) mayHaveLeft() bool {
-	return s.log != nil && (s.log.Campaigning != nil || record.EndsWithExit(s.log))
+	return s.mayHaveExited || s.log != nil && s.log.Campaigning != nil
 }
 
 // adrift returns the servers that still run without a leader, although there is one.
@@ -253,7 +253,7 @@ func (c *Cluster) leadersOfGroups(now *State) {
 	mayHaveNoMajority := c.majority(now.isAway) || slices.ContainsFunc(c.Standings(Seeking), c.isLastToWrite)
 	for _, l := range c.leads {
 		g := c.stateOf(l)
-		if mayHaveNoMajority || now.isAway(l.leader) {
+		if mayHaveNoMajority || now.isAway(l.leader) || !c.isWitnessed(l.leader) {
 			g.Leader, g.Term = "", 0
 		}
 		now.Groups = append(now.Groups, g)

@@ -37,7 +37,7 @@ func (s *server) goneSince() record.Place {
 // isBack reports whether another log shows a server at work after its own log has ended with its process.
 func (c *Cluster) isBack(s *server) bool {
 	gone := s.goneSince()
-	if !c.watch.Merged || !gone.Known() || s.isRemoved() {
+	if !gone.Known() || s.isRemoved() {
 		return false
 	}
 	for _, l := range c.leads {

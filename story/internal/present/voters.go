@@ -68,7 +68,7 @@ func (c *Cluster) listMembers(now *State, last *lead) {
 	if withoutLog != nil {
 		now.WithoutLog = names(withoutLog)
 	}
-	if withoutLog != nil && c.hasSeveralLogs() { // a name serves only to match a log with what the others say of its server
+	if withoutLog != nil && slices.ContainsFunc(nameless, c.isPeerLogGiven) { // a name serves only to match a log with what the others say of its server
 		now.Nameless = names(nameless)
 	}
 	pairs := min(len(writers), len(withoutLog)+len(c.where(c.isRemovedWithoutLog)))
