@@ -1,7 +1,8 @@
 package spec
 
 // This file decides whether a commit index may decrease. In raft.tla a follower copies it from each request, so a delayed request
-// with leaderCommit 3 takes it from 5 back to 3. Only a trace with [Profile.CommitMayFall] may do that.
+// with leaderCommit 3 takes it from 5 back to 3. A leader may likewise count again after a late acknowledgement. Only a trace
+// with [Profile.CommitMayFall] may do that.
 
 // fall says how far late messages may lower a commit index; see [Profile.CommitMayFall].
 //
@@ -47,7 +48,7 @@ func (f *fall) noteCommit(n uint64) {
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
-	countsOnce := m.impliesMessages() && !s.answeredLate() && actsAsLeader // no late answer makes this leader count anew
+	countsOnce := m.impliesMessages() && !s.hasGotLateAnswer() && actsAsLeader // no late answer makes this leader count anew
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
@@ -57,11 +58,11 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 
 // mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
 func (m *Machine) mayCountAgain(s *server) bool {
-	mayHaveLateAnswer := s.answeredLate() || s.hasUnseenAnswers
+	mayHaveLateAnswer := s.hasGotLateAnswer() || s.hasUnseenAnswers
 	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && mayHaveLateAnswer
 }
 
-// answeredLate reports whether a late answer may have lowered a matchIndex of s.
-func (s *server) answeredLate() bool {
+// hasGotLateAnswer reports whether a late answer may have lowered a matchIndex of s.
+func (s *server) hasGotLateAnswer() bool {
 	return s.commitFall.lateAnswer != 0 && s.commitFall.lateAnswer >= s.term.Lo.N
 }

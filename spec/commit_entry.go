@@ -13,8 +13,8 @@ type commitment struct {
 // checkAndRecordCommit checks the entry that s has committed at n, and records it as a fact. It does nothing if that entry is not known.
 // quorum says whether a majority had the entry when s counted as leader. final means that the application has received it.
 func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final bool) {
-	// A final commitment includes the plain one.
-	now := commitment{n, s.knownTerm(), s.logs.lastShown().Base.Run, final || s.shownCommit.final && s.shownCommit.index == n}
+	wasFinal := s.shownCommit.final && s.shownCommit.index == n // once the application has the entry, its commit is no news
+	now := commitment{index: n, term: s.knownTerm(), run: s.logs.lastShown().Base.Run, final: final || wasFinal}
 	if now == s.shownCommit {
 		return
 	}
@@ -34,7 +34,7 @@ func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final 
 	case !final && !leads: // from a leader
 		m.checkFollowsLeader(s, n, at)
 		m.checkCommitsWithinRequest(s, n)
-	case m.ignoresSuccessor(s): // perhaps from a later leader, whose log may differ
+	case m.leadsDespiteLaterRequest(s): // perhaps from a later leader, whose log may differ
 		m.checkCommitsSameEntry(s, n)
 	}
 	// Followers mostly repeat what the last fact has said. Only a leader's own decision is always news.

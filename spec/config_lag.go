@@ -188,16 +188,16 @@ func (m *Machine) changesTwoAhead(s *server) (changes []*proposedChange) {
 	return changes
 }
 
-// checkCampaignsOneBehind records a [Hazard] if s begins an election that it must not win.
-func (m *Machine) checkCampaignsOneBehind(s *server) {
+// checkConfigLagOfCandidate records a [Hazard] if s begins an election that it must not win.
+func (m *Machine) checkConfigLagOfCandidate(s *server) {
 	if changes := m.changesTwoAhead(s); changes != nil {
 		m.noteHazard("outdated-configuration", "server %s campaigns under configuration %s, although its log has the change to %s and another after it",
 			m.Name(s.id), m.configText(m.Group.ConfigOf(s.config())), m.configText(m.Group.ConfigOf(changes[0].from)))
 	}
 }
 
-// checkWinsOneBehind checks the configuration under which s wins.
-func (m *Machine) checkWinsOneBehind(s *server) {
+// checkConfigLagOfWinner checks the configuration under which s wins.
+func (m *Machine) checkConfigLagOfWinner(s *server) {
 	m.checkCountsOneBehind(s, s.logs.lastShown().Base.Index, "became Leader")
 	for _, p := range m.changesTwoAhead(s) {
 		p.outdated, p.wonBy = s.config(), m.by

@@ -70,10 +70,14 @@
 //	m.allShown()           Does each server that a line names have lines of its own?
 //	m.electionsOnly()      May the trace leave out all of replication?
 //	m.Group.Complete       Has the user said that no line was lost?
+//	m.Group.Counted        Would a lost line be noticed, or is it ruled out?
+//	m.Group.Apart          Has each server its own file, so that only clocks order the lines?
+//	m.hasConvention(c)     Does the program log in that way? Package conventions has a sentence for each.
 //	m.Group.Recorded       Was the recorder written for tracecheck?
 //	m.isOwnTrace()         Is it Recorded, or are messages implied? Then the user chose its lines, unlike a production log's.
 //	m.Group.OfStates       Are some lines of the trace states that name no step?
 //	m.lineIsState          Is the current line a state, in a recording with one after each step (states.go)?
+//	m.seesCauses()         Is it such a state in an ordered run?
 //
 // # The form of a guard
 //

@@ -15,7 +15,7 @@ import "slices"
 // All four report an outdated candidate through [Machine.checkVotesUpToDate]. Other files judge the term of a grant (machine_send.go),
 // a candidate's vote for another server (states.go), whether a vote was stored and kept (restart_disk.go, restart_quorum.go), an
 // observer's vote (config_observers.go), and two votes in any order of lines (invariants/vote_once.go). Votes in a trace that has
-// only RPCs are judged without the machine; see [Call].
+// only RPCs are judged without the machine, in replay/internal/msgcheck/votes.go.
 //
 // The id and the text of a new rule go into rules_votes.go, and its name at the end of [Rules] in rules.go.
 

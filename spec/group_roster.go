@@ -25,7 +25,7 @@ type Names struct {
 	Cluster string
 
 	// Given and File come from whoever opened the log, not from its lines: the name that the user gave to the server, and
-	// the name of its file without the folder and the suffix. With File and Log, [Group.NameOf] the server is Log.
+	// the name of its file without the folder and the suffix. If both File and Log are set, [Group.NameOf] returns Log.
 	Given, File string
 }
 

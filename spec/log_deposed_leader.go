@@ -69,7 +69,7 @@ func (s *server) recordLeadership() {
 
 // showsDeposedLeader reports whether the line shows s as leader, although the request of a later leader waits in its queue.
 func (m *Machine) showsDeposedLeader(s *server) bool {
-	return m.ignoresSuccessor(s) && m.action.After.Role == Leader
+	return m.leadsDespiteLaterRequest(s) && m.action.After.Role == Leader
 }
 
 // keepOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has

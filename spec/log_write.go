@@ -16,7 +16,7 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 	if hasAppended && a.shows(HasTerm) && !m.mayBootstrap(s.term.Lo.N) { // whatever lines are missing, it claims to lead
 		m.noteLeader(s.id, s.term.Lo.N)
 	}
-	if m.ignoresSuccessor(s) { // a later leader's request has arrived, and s has not handled it
+	if m.leadsDespiteLaterRequest(s) { // a later leader's request has arrived, and s has not handled it
 		m.keepOwnLog(s)
 	}
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {

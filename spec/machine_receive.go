@@ -168,7 +168,7 @@ func (m *Machine) checkKeepsMatch(s *server, peer ID, msg *Message) {
 	}
 	p := &m.Group.Profile
 	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
-	lateMayLower := s.answeredLate() && !p.MatchAsLastSaid // with that profile, allowLowerMatch has followed it
+	lateMayLower := s.hasGotLateAnswer() && !p.MatchAsLastSaid // with that profile, allowLowerMatch has followed it
 	if s.hasUnseenAnswers && unseenMayLower || lateMayLower {
 		return // an answer without a line may have lowered it, or a late one
 	}

@@ -34,13 +34,13 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 	case msg.Has&MsgTerm == 0:
 		return
 	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg): // it was built in an earlier state
-		if msg.Type != RequestVoteRequest {
+		if msg.Type != RequestVoteRequest { // only a leader's earlier state is remembered
 			m.checkLateSend(s, msg)
 		}
 		return
 	case s.term.is(msg.Term):
 		m.decide(termRule(msg), Holds)
-	case m.answeredAside(s, msg):
+	case m.mayAnswerBareHeartbeat(s, msg):
 		return
 	case !m.checkMessageTerm(s, msg):
 		return
@@ -58,7 +58,7 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 	case AppendEntriesResponse:
 		m.checkAnswersLeader(s, msg)
 	}
-	if m.believes(ShowsPersist) && msg.Type != TimeoutNow {
+	if m.believes(ShowsPersist) && msg.Type != TimeoutNow { // that message promises nothing that a disk must keep
 		m.checkWrittenFirst(s, msg)
 	}
 }
@@ -135,8 +135,8 @@ func (s *server) inferRole(r Role, by Mark) {
 	}
 }
 
-// answeredAside reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see
+// mayAnswerBareHeartbeat reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see
 // [Profile.BareHeartbeats]. Its term may be one that s has left meanwhile, or a leader's that no line of s shows yet.
-func (m *Machine) answeredAside(s *server, msg *Message) bool {
+func (m *Machine) mayAnswerBareHeartbeat(s *server, msg *Message) bool {
 	return m.Group.Profile.BareHeartbeats && msg.Type == HeartbeatResponse && msg.Term <= max(s.term.Lo.N, s.highestTermReceived.N)
 }

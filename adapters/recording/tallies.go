@@ -48,8 +48,10 @@ func (r *stateReader) compareMatchIndex() {
 		}
 	}
 	commits := r.a.Kind == spec.Observe && now.CommitIndex > max(r.s.CommitIndex, now.SnapshotIndex)
-	hasOtherQuorum := r.g.Conventions.Holds(conventions.CommitQuorum) || r.g.Profile.CountsByFormerConfig && now.Config != r.g.Voters
-	if commits && !hasOtherQuorum && r.lacksMajority(func(id spec.ID) bool { return !lacking.Has(id) }) {
+	mayCountFormerVoters := r.g.Profile.CountsByFormerConfig && now.Config != r.g.Voters // only a change leaves former voters
+	hasOtherQuorum := r.g.Conventions.Holds(conventions.CommitQuorum) || mayCountFormerVoters
+	mayHaveCopy := func(id spec.ID) bool { return !lacking.Has(id) }
+	if commits && !hasOtherQuorum && r.lacksMajority(mayHaveCopy) {
 		r.askAbout(keyMatch, fmt.Sprintf("a majority at %d or more, since this step commits that entry", r.numbers[keyCommit]))
 	}
 }
@@ -110,7 +112,9 @@ func (r *stateReader) byServer(k key) (items []serverValue) {
 
 // currentState returns another server if its last state has a field, and it has taken no step since. Otherwise it returns nil.
 func (r *stateReader) currentState(id spec.ID, field spec.StateFields) *server {
-	isOneFile := !r.g.Apart && !r.g.Conventions.Holds(conventions.InOrder) // several files are read ahead of each other
+	// Several files are read ahead of each other, also if one clock then merges them.
+	hasOneClock := r.g.Conventions.Holds(conventions.InOrder)
+	isOneFile := !r.g.Apart && !hasOneClock
 	if s := r.g.server(id); r.g.WholeRun && isOneFile && s.Has&field != 0 {
 		return s
 	}
