@@ -15,6 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/systems"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -28,6 +29,11 @@ var (
 	ownLine   = regexp.MustCompile(`[|│] +(?:ENDPOINT|ID) +[|│]|Failed to get the (?:hash|status) of endpoint|` +
 		`\S+:\d+/? is (?:un)?healthy: |\[\{"endpoint":"[^"]*","health":|\{"level":"warn",.*"retrying of unary invoker failed"|` +
 		`\b[0-9a-f]{8,16}, (?:un)?started, |(?:\w+://)?(?:[\w.-]*[A-Za-z.][\w.-]*|\[[0-9A-Fa-f:]+\]):\d+, (?:\d{6,10}(?:, \d+)?\s*$|[0-9a-f]{8,16}, 3\.)`)
+
+	// partsOfOwnLine has a part of each alternative of ownLine. Each begins with fixed text, and so is far quicker to search for.
+	partsOfOwnLine = lists.Map([]string{
+		`ENDPOINT`, `ID +[|│]`, `Failed to get the `, `healthy: `, `"health":`, `unary invoker`, `started, `, `:\d+, [0-9a-f]{6}`,
+	}, regexp.MustCompile)
 )
 
 // Start returns where status output starts in a line, or -1. See [ingest.Judge].
@@ -44,6 +50,9 @@ func (Recogniser) Start(line []byte) int {
 			return len(bytes.TrimRight(line[:value[0]], " \t"))
 		}
 		return len(bytes.TrimRight(line[:key[2]], " \t"))
+	}
+	if !slices.ContainsFunc(partsOfOwnLine, func(part *regexp.Regexp) bool { return part.Match(line) }) {
+		return -1
 	}
 	if at := ownLine.FindIndex(line); at != nil {
 		return len(bytes.TrimRight(line[:at[0]], " \t"))
