@@ -112,8 +112,11 @@ func (m Member) title() string {
 // errors quotes what members report, unless an alarm or their condition says that.
 func (a *Assessment) errors() (all []remark) {
 	for _, first := range a.Members {
+		if first.Errors == "" {
+			continue
+		}
 		names := namesOf(a.Members, func(m Member) bool { return m.Errors == first.Errors })
-		if first.Errors != "" && names[0] == first.Name && a.Alarms == nil && first.Condition != Adrift {
+		if names[0] == first.Name && a.Alarms == nil && first.Condition != Adrift {
 			all = append(all, remark{fmt.Sprintf("%s %s %q", prose.List(names), prose.Choose(len(names), "reports", "report"), first.Errors), names})
 		}
 	}
@@ -137,12 +140,15 @@ func (a *Assessment) distances() (all []remark) {
 
 // gap says how far a member is from the median position: "8,000 entries behind a". It is empty if a busy cluster may look like that.
 func (a *Assessment) gap(m Member) string {
+	if m.Position == 0 { // it shows none
+		return ""
+	}
 	usual := median(a.Members, func(m Member) uint64 { return m.Position }).Position
 	level := prose.List(namesOf(a.Members, func(m Member) bool { return m.Position == usual }))
 	switch {
 	case m.Position > usual+UsualLag:
 		return prose.Plural(m.Position-usual, a.Words.Unit) + " ahead of " + level
-	case m.Position > 0 && (m.Position+UsualLag < usual || m.Position < usual && m.Condition == Behind):
+	case m.Position+UsualLag < usual || m.Position < usual && m.Condition == Behind:
 		return prose.Plural(usual-m.Position, a.Words.Unit) + " behind " + level
 	}
 	return ""

@@ -75,7 +75,7 @@ func (c *Cluster) State(unclear bool) *State {
 	switch {
 	case c.end.Time == 0 && now.Full.Known(): // the alarm holds for all members, and needs no times
 		return now
-	case c.end.Time == 0, c.HasSeveralGroups() && unclear && !now.Stopped:
+	case c.end.Time == 0, c.HasSeveralGroups() && (unclear || c.namesEachReplica()) && !now.Stopped:
 		return nil
 	case advice.HidesHealth(c.System):
 		for _, name := range names(c.servers) {
@@ -246,6 +246,13 @@ func (c *Cluster) mayLeadUnseen(now *State, last *lead) *server {
 		}
 	}
 	return nil
+}
+
+// namesEachReplica reports whether the names are too many to be those of processes. TiKV gives each replica of each region an id.
+// Such names are not the members of one cluster, and judging every group by all of them would take minutes.
+func (c *Cluster) namesEachReplica() bool {
+	const mostServersPerLog = 50
+	return len(c.servers) > mostServersPerLog*len(c.watch.Logs())
 }
 
 // leadersOfGroups finds who leads each of several groups.
