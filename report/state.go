@@ -204,10 +204,10 @@ func (r *Report) ending() []entry {
 		text = strings.TrimSpace(s.Text + " " + r.others.leaders)
 	case r.Story == nil, r.accidents() == nil && r.decisive() == nil && !r.mayBeReplaced():
 		return nil
-	case r.Servers == nil && !r.Story.EndsWithLeader(): // nobody expects an excerpt to show that
-		return nil
 	case r.others.leaders != "" || r.Story.EndsWithLeader():
 		text = strings.TrimSpace(r.others.leaders + " " + r.Story.Witness())
+	case r.accidents() == nil && !r.Story.First.Known(): // nobody expects a trace of actions to show that
+		return nil
 	default:
 		text = strings.TrimSpace(r.Story.Witness() + " These lines do not show whether the cluster works at the end.")
 	}

@@ -101,12 +101,9 @@ func TestBadDeliveries(t *testing.T) {
 
 // upToLastLine returns whole streams up to the last line that was delivered of them. Once all streams have ended, nothing tells the
 // reader that time goes on.
-func upToLastLine(whole, delivered []stream) (cut []stream) {
+func upToLastLine(whole, delivered []stream) []stream {
 	_, last := extentOf(delivered)
-	for _, s := range whole {
-		cut = append(cut, s.between(0, last))
-	}
-	return cut
+	return upTo(whole, last)
 }
 
 // fits reports whether an outcome is that of the whole logs. It may count on fewer members.

@@ -53,7 +53,7 @@ var recordedHealths = []struct {
 	// This leader logs only errors, so its log ends when its peer is back.
 	{"testdata/alone/seaweedfs-only-errors.log.gz", "", health.Unknown, "could not be reached"},
 	// The leader of Consul left, and was removed. It still asked this follower for votes.
-	{"testdata/alone/consul-follower.log.gz", "", health.Unknown, "consul-3 leads"},
+	{"testdata/alone/consul-follower.log.gz", "", health.Unknown, "The last leader seen is consul-3"},
 	// A follower was restarted. The leader's complaints stop five seconds before its log ends.
 	{"testdata/alone/consul-peer-back.log.gz", "", health.Unknown, "consul-2 leads"},
 	// This server of Nomad lost its leader, and was then wiped and removed. The others work on.

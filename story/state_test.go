@@ -57,7 +57,7 @@ var endings = map[string]string{
 	// The leader n2 is paused, and the other two elect nobody.
 	"states/consul-leader-paused": `no leader since 22:3[56]`,
 	// n1 and then the leader n2 were killed, and the logs end eight seconds later.
-	"states/etcd-two-killed": `do not show that it still leads.*no majority.*keeps n1 and n2 out\. Writes resume once either one is back`,
+	"states/etcd-two-killed": `No leader is seen after 06:06:44.*no majority.*keeps n1 and n2 out\. Writes resume once either one is back`,
 	// n2 and the leader n3 were killed at 06:07:28. No line names them for the 15 seconds before the first health check.
 	"states/etcd-replaced-then-two-killed": `no leader since 06:07:28.*no majority.*tracecheck survivors`,
 	// All links were cut and healed, and the streams survived, so no line says that a peer is active again.

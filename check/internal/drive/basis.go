@@ -85,14 +85,11 @@ func differsFromTheStart(f *report.Finding) bool { return f.Rule == kraft.LogsMa
 
 // assumedOfLines returns the guesses about who wrote the lines of a log that may be several.
 func (t *Trace) assumedOfLines() (list assume.List) {
-	var joined, inBlocks bool
+	var joined bool
 	if log, isOne := t.Input.(oneStream); isOne {
-		joined, inBlocks, _ = log.Concatenated()
+		joined, _, _ = log.Concatenated()
 	}
-	if _, isKey := t.Input.(*records); isKey { // the records of several producers overtake each other
-		inBlocks = false
-	}
-	if inBlocks || !t.hasSeveralLogs() && roster.MayHaveTwoWriters(t.Groups.Ties()) {
+	if t.isInBlocks() || !t.hasSeveralLogs() && roster.MayHaveTwoWriters(t.Groups.Ties()) {
 		list = append(list, assume.Assumption{Kind: assume.OneWriter, Text: "each start in the file is that of the server before it"})
 	}
 	if joined && t.Groups.LateTies() > 0 {
@@ -179,11 +176,7 @@ func (t *Trace) notCompared() []spec.Breach {
 // unorderedLoss reports a server that has lost data, in one file that has the logs of several as if they were one after the
 // other. Their clocks cannot be measured there, so the order does not show whether the others had counted on that data.
 func (d *Driver) unorderedLoss() []spec.Breach {
-	log, ok := d.trace.Input.(*decode.Stream)
-	if !ok || d.story == nil {
-		return nil
-	}
-	if _, inBlocks, _ := log.Concatenated(); !inBlocks {
+	if _, isFile := d.trace.Input.(*decode.Stream); !isFile || d.story == nil || !d.trace.isInBlocks() {
 		return nil
 	}
 	d.noteJoined()

@@ -17,6 +17,8 @@ type clock struct {
 	latest int64 // of all times that were read
 
 	skipped int64 // the time of the current line while that is a skipped one; otherwise 0
+
+	mayBeRemark bool // the adapter makes nothing of the current line, so a date in it need not say when it was written
 }
 
 // read returns nanoseconds since 1970, or 0 if the line has no time.
@@ -37,7 +39,9 @@ func (c *clock) ofLine() int64 {
 	if stamp.HasYear() {
 		return stamp.Time
 	}
-	if c.skipped == 0 {
+	if c.mayBeRemark {
+		stamp, _ = c.stamps.Logged(c.line)
+	} else if c.skipped == 0 {
 		stamp, _ = c.stamps.Of(c.line)
 	}
 	if stamp.HasYear() {

@@ -14,6 +14,17 @@ import (
 // oneStream is an input that is not merged from several logs.
 type oneStream interface {
 	Concatenated() (joined, inBlocks bool, repeatsUntil spec.Ref)
+	HasOneWriter(*spec.Groups) bool
+}
+
+// isInBlocks reports whether a stream seems to have the log of one server after that of another.
+func (t *Trace) isInBlocks() bool {
+	log, isOne := t.Input.(oneStream)
+	if _, isKey := t.Input.(*records); !isOne || isKey { // the records of several producers overtake each other
+		return false
+	}
+	_, inBlocks, _ := log.Concatenated()
+	return inBlocks && !log.HasOneWriter(t.Groups)
 }
 
 // mayBeOfAnother reports whether a line may be taken for that of the wrong server, because the only log has turned out to

@@ -215,7 +215,7 @@ func (m *Monitor) publishHealth() {
 	}
 	m.assessed = now
 	h := m.driver.ClusterHealth()
-	m.showsHealth = m.showsHealth || h != nil || m.driver.story != nil && m.driver.story.Printed
+	m.showsHealth = m.showsHealth || h != nil || m.driver.readsProcesses()
 	if m.showsHealth {
 		m.publisher.Health(h, now, m.logTime())
 	}

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"path/filepath"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 func (d *Driver) beginStory(o Options) {
 	t, w := d.trace, story.New(d.clock.read)
 	w.Endless = o.Live
-	w.Printed = t.adapter.Printed || decode.TraitsOf(t.adapter).Ordinary
+	w.Printed = t.adapter.Printed || decode.TraitsOf(t.adapter).Mapped
 	w.Groups = t.Groups
 	w.Adapter, w.Untested = t.adapter.Name, t.adapter.Tested == ""
 	d.clock.year = t.year
@@ -25,7 +26,6 @@ func (d *Driver) beginStory(o Options) {
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true
-		w.Printed = w.Printed || decode.TraitsOf(t.adapter).Mapped // rows also read the one log of a test, which has no incidents
 		w.Log, w.ClockError, w.ClockSince, w.Skewed = c.Server, c.ClockError, c.ClockSince, c.Skewed
 		w.EndsWithProcess = c.EndsWithProcess
 	} else {
@@ -37,6 +37,28 @@ func (d *Driver) beginStory(o Options) {
 	}
 	d.story = w
 	d.Checker.Watch = w.See
+	if w.Printed && t.adapter.OwnLog {
+		d.Checker.Watch = seeUnlessOfTest(w)
+	}
+}
+
+// seeUnlessOfTest returns [story.Watch.See] for the log of the user's own program. Once a second server writes into the same log,
+// that is the output of a test. Its servers are no processes, so they have neither incidents nor a health.
+func seeUnlessOfTest(w *story.Watch) func(*spec.Action, *spec.Book) {
+	var first string
+	return func(a *spec.Action, b *spec.Book) {
+		if w.Printed && !w.Merged {
+			writer := b.Group.NameOf(a.Server)
+			first = cmp.Or(first, writer)
+			w.Printed = writer == first
+		}
+		w.See(a, b)
+	}
+}
+
+// readsProcesses reports whether the lines are sure to be those of processes, and cannot turn out to be the output of a test.
+func (d *Driver) readsProcesses() bool {
+	return d.story != nil && d.story.Printed && (d.story.Merged || !d.trace.adapter.OwnLog)
 }
 
 // annotate reads what a line that is replayed says about its process.
@@ -69,7 +91,9 @@ func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
 	case n.Kind != spec.NoNote && (d.groups == nil || d.selected(a.Group)):
 		d.story.Hear(a, d.trace.Groups.List[a.Group])
 	default:
+		d.clock.mayBeRemark = true
 		d.story.Lives(spec.Nil, rec.Ref)
+		d.clock.mayBeRemark = false
 	}
 }
 

@@ -45,7 +45,7 @@ func (q *analysis) accidents(s *server) {
 			if i.OtherMember = q.otherMemberRemoved(l.start); i.OtherMember != "" {
 				i.assumed = assume.List{{Kind: assume.OwnNames}}
 			}
-			i.assumed = slices.Concat(i.assumed, q.stillMember(s, l.start), q.oneGroup(s, all[k-1], l))
+			i.assumed = slices.Concat(i.assumed, q.stillMember(s, l), q.oneGroup(s, all[k-1], l))
 			q.relapse(s, l, i)
 		case empty == nil && l.start != nil && l.find(record.WasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
@@ -95,7 +95,7 @@ func (q *analysis) seenBefore(s *server, since instant, start *event) *event {
 // to the founding of the cluster.
 func (q *analysis) mayBeFirstStart(s *server, had *event, own []*incarnation) bool {
 	start := own[0].start.at()
-	if s.missed(had.at(), start.plus(limit.ClockSlack)) == nil || had.Log.Name != "" && timeOf(had.Log.Last) < start {
+	if s.missed(had.at(), start.plus(limit.ClockSlack)) == nil || timeOf(had.Log.Last) < start {
 		return true
 	}
 	witness := had.by.split()
@@ -170,6 +170,9 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	if n := len(before.events); now == nil && n > 0 && before.events[n-1].Kind == record.TermFell && l.start.Kind == record.RaftStarted {
 		now = before.events[n-1] // some say which term they follow in before they say that they start
 	}
+	if stop := before.find(record.ShutDown); now != nil && stop != nil && stop.Ref < now.Proof.Ref && advice.IsUsersOwn(q.system) {
+		return nil // a server that a test has killed may still print, and stores nothing
+	}
 	var had record.Place
 	var term uint64
 	ground := Proved
@@ -199,7 +202,7 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 // time is later. A host may come back with its clock ahead. Then the other log ends before the start, or has the server take part
 // while its own log has it shut down.
 func (s *server) mayHaveStarted(start, takesPart *event) bool {
-	if takesPart.Log == start.Log || takesPart.Log.Name == "" {
+	if takesPart.Log == start.Log {
 		return false
 	}
 	stopped := false

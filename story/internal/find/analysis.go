@@ -23,7 +23,6 @@ type analysis struct {
 	leaderships []*leadership // by time
 	groups      int           // how many have had a leader
 	end         instant       // the time of the last line
-	merged      bool          // each server has a log of its own
 	endless     bool          // more lines may come
 
 	label        func(record.ServerRef) string                // see [record.Watch.Label]
@@ -147,7 +146,7 @@ func (all events) where(is func(*event) bool) (some events) {
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func analyse(w *record.Watch, skewed bool) *analysis {
 	q := &analysis{
-		word: w.Word(), named: make(map[string]*server), merged: w.Merged, endless: w.Endless,
+		word: w.Word(), named: make(map[string]*server), endless: w.Endless,
 		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
 		isObserver: w.IsObserver, untested: w.Untested, nameOfLog: w.NameOfLog, addressOf: w.LatestAddresses(),
@@ -183,7 +182,8 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 
 // gather sorts the observations by server.
 func (q *analysis) gather(w *record.Watch) {
-	shared, hasEmptyLogs := w.SharedLog(), q.emptyLogs() != nil
+	shared := w.SharedLog()
+	isPeerLogGiven := len(w.Logs())+len(q.emptyLogs()) > 1
 	q.formerIDs = formerIDs(w)
 	q.identifyNamelessLogs(w)
 	for _, p := range w.Logs() {
@@ -203,7 +203,9 @@ func (q *analysis) gather(w *record.Watch) {
 		} else {
 			e.by = q.server(w.NameOfLog(s.Log))
 		}
-		if s.Kind == record.NamedError || (w.Merged || hasEmptyLogs) && !w.Knows(s.Peer) { // it may be a client, or a server under a name that no line explains
+		mayBeClient := s.Kind == record.NamedError
+		mayBeAlias := isPeerLogGiven && !w.Knows(s.Peer) // of the server of another log, which must not count twice
+		if mayBeClient || mayBeAlias {
 			e.peer = q.named[q.peerOf(s)]
 		} else {
 			e.peer = q.server(q.peerOf(s))

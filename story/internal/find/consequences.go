@@ -10,10 +10,10 @@ import (
 
 // This file decides which moments of a timeline only follow from an incident, and which say something of their own.
 
-// separate reports whether a moment in the only log is trouble of its own, although it falls into an incident: it has its own
-// next step, or the server fails to reach another one than that of the incident.
+// separate reports whether a moment is trouble of its own, although it falls into an incident: it has its own
+// next step, or the server fails to reach another one than that of the incident. That matters where most logs are absent.
 func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
-	if !s.oneWitness || m.Kind != record.Troubled {
+	if !s.lacksLogs || m.Kind != record.Troubled {
 		return false
 	}
 	if m.Complaint.Kind != spec.CannotReach || m.Complaint.Cause == spec.NoCause {
@@ -25,10 +25,10 @@ func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
 }
 
 // DuringBootstrap reports whether a moment is a complaint of a new cluster that ended when the cluster was complete. A fault
-// that needs a repair, such as a full quota, does not end by itself.
+// that needs a repair, such as a full quota, does not end by itself. Nor has one ended that lasts as long as the logs.
 func (s *Analysis) DuringBootstrap(m *record.Moment) bool {
 	mayPass := m.Kind == record.Troubled && m.Complaint.Repair == spec.NoRepair
-	return mayPass && m.Time != 0 && timeOf(m.Complaint.Until) <= s.bootstrapped
+	return mayPass && m.Time != 0 && timeOf(m.Complaint.Until) <= s.bootstrapped && !lastsUntil(m, s.end)
 }
 
 // EndsOutage reports whether a reign ends an outage that incidents explain.

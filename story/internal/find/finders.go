@@ -7,7 +7,6 @@ type finder struct {
 	run  func(*analysis)
 
 	needsClocks bool // it compares the times of different logs, so skewed clocks rule it out
-	needsLogs   bool // each server must have a log of its own
 }
 
 // finders run in this order, from the certain to the vague: what a server's own log says, then what happened to the whole
@@ -84,22 +83,19 @@ var finders = []finder{
 		run:  (*analysis).emptiedTogether,
 	},
 	{
-		name:      "replaced cluster",
-		doc:       "Empty servers began a cluster in the place of the old one.",
-		run:       (*analysis).replacedCluster,
-		needsLogs: true,
+		name: "replaced cluster",
+		doc:  "Empty servers began a cluster in the place of the old one.",
+		run:  (*analysis).replacedCluster,
 	},
 	{
-		name:      "merged clusters",
-		doc:       "A server was added to one cluster while it led another.",
-		run:       (*analysis).mergedClusters,
-		needsLogs: true,
+		name: "merged clusters",
+		doc:  "A server was added to one cluster while it led another.",
+		run:  (*analysis).mergedClusters,
 	},
 	{
-		name:      "foreign logs",
-		doc:       "A new member dropped entries that it had from another cluster.",
-		run:       (*analysis).foreignLog,
-		needsLogs: true,
+		name: "foreign logs",
+		doc:  "A new member dropped entries that it had from another cluster.",
+		run:  (*analysis).foreignLog,
 	},
 	{
 		name:        "links",
@@ -143,16 +139,15 @@ var finders = []finder{
 		run:  eachServer((*analysis).settings),
 	},
 	{
-		name:      "tolls",
-		doc:       "Committed entries were lost by an accident, or it has changed nothing for the other servers.",
-		run:       (*analysis).findLostEntries,
-		needsLogs: true,
+		name: "tolls",
+		doc:  "Committed entries were lost by an accident, or it has changed nothing for the other servers.",
+		run:  (*analysis).findLostEntries,
 	},
 }
 
 // appliesTo reports whether the lines have what a finder needs.
 func (f *finder) appliesTo(q *analysis) bool {
-	return (!f.needsClocks || !q.skewed) && (!f.needsLogs || q.merged)
+	return !f.needsClocks || !q.skewed
 }
 
 // eachServer makes a finder for the cluster out of one for a single server.

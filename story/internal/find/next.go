@@ -151,7 +151,7 @@ func (s *Analysis) about(m *record.Moment) (task Task, weight int) {
 		return WhyLeaderUnheard, 3
 	case m.Kind == record.Refused && m.Reason == spec.LogIsOlder:
 		return WhyNoneElected, 3
-	case m.Kind == record.Refused, m.Kind == record.Election && !m.Won && !m.Rival && s.oneWitness:
+	case m.Kind == record.Refused, m.Kind == record.Election && !m.Won && !m.Rival && s.lacksLogs:
 		return WhetherMajorityRan, 2
 	case m.Kind != record.Troubled:
 		return NoTask, 0

@@ -14,12 +14,30 @@ import (
 // joinsAnew reports whether an incarnation that finds no data is that of a new member. had shows that the server had data
 // in one of the earlier ones.
 func (q *analysis) joinsAnew(s *server, had *event, l *incarnation, earlier []*incarnation) bool {
+	if l.isTakenForOldMember() {
+		return false
+	}
 	if q.removedBefore(s, l.start) && !s.isRemovedAfterContact(l) || q.newMember(s, had, l.find(record.FoundNoData)) {
 		return true
 	}
 	former := q.lastMember(earlier)
-	return former != nil && former != s && q.retiredBefore(former, l.start)
+	return former != nil && former != s && q.retiredBefore(former, l.start) || q.mayBeReplacedUnseen(had, l)
 }
+
+// mayBeReplacedUnseen reports whether a server starts in its old group under a new id, and no other log would show the removal of
+// the old one. Its own log shows that only once it has caught up. A voter of KRaft draws such an id whenever it is formatted.
+func (q *analysis) mayBeReplacedUnseen(had *event, l *incarnation) bool {
+	before, now := had.Observation.By, l.find(record.FoundNoData).Observation.By
+	if now.Group == nil || now.Group != before.Group || now.Group.Protocol != nil {
+		return false
+	}
+	isWitness := func(s *server) bool { return s != l.start.by && s.runsAt(l.start.at(), l.start.at()) }
+	return had.by == l.start.by && q.label(before) != q.label(now) && !slices.ContainsFunc(q.servers, isWitness)
+}
+
+// isTakenForOldMember reports whether a leader expects an incarnation to have entries that it had acknowledged. It expects none
+// of a new member, so this needs no other log.
+func (l *incarnation) isTakenForOldMember() bool { return l.find(record.LogLost) != nil }
 
 // removedBefore reports whether a server may have been no member when it started.
 func (q *analysis) removedBefore(s *server, start *event) bool {
@@ -56,7 +74,11 @@ func (q *analysis) otherMemberRemoved(start *event) string {
 
 // stillMember returns the guess that a server had not been removed before a start, unless another one still counts on it then.
 // The removal may be older than the logs, or stand in one that is not among them.
-func (q *analysis) stillMember(s *server, start *event) assume.List {
+func (q *analysis) stillMember(s *server, l *incarnation) assume.List {
+	if l.isTakenForOldMember() {
+		return nil
+	}
+	start := l.start
 	from, to := min(timeOf(start.Proof), start.at()).minus(limit.ClockSlack), start.at().plus(limit.Joining)
 	if k := slices.IndexFunc(s.members.between(start.at(), to), func(e *event) bool { return e.Kind == record.Added && !e.replayed() }); k >= 0 {
 		to = s.members.between(start.at(), to)[k].at() - 1

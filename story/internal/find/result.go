@@ -34,7 +34,7 @@ type Analysis struct {
 	MissesPeer bool            // nothing has got through to one of them since a complaint
 
 	Program     string       // empty if no line names it
-	First, Last record.Place // the earliest and the latest line with a time; known only for the logs of a cluster
+	First, Last record.Place // the earliest and the latest line with a time; known only for the logs of processes
 
 	// Next is the step for trouble that no incident explains; see [Analysis.chooseNextStep].
 	Next       Step
@@ -47,7 +47,9 @@ type Analysis struct {
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	isOver       func(*record.Moment) bool          // see [analysis.isOver]; may be nil
 	isAlarmOver  func(spec.Ref, bool, bool) bool    // see [analysis.isAlarmOver]; may be nil
-	oneWitness   bool                               // no other log explains what this one complains of, so more of that is told
+	lacksLogs    bool                               // the logs are not those of a majority, so the incidents may miss what happened to the others
+	logs         int                                // how many have lines
+	end          instant                            // the time of the last line
 	bootstrapped instant                            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 	endings      map[string][]stretch               // when each server had no process, by its name
 }
@@ -62,7 +64,7 @@ func Analyse(w *record.Watch, mixed, skewed bool) *Analysis {
 		s.explain(analyse(w, skewed))
 		s.Renamings = w.Renamings()
 		s.chooseNextStep()
-	} else if w.Printed && w.Merged && !disordered {
+	} else if w.Printed && !w.SharedLog() && !disordered {
 		q := analyse(w, true)
 		s.Rebuilt = q.allWiped()
 		s.Incidents = q.rebuilt()
@@ -77,7 +79,7 @@ func Analyse(w *record.Watch, mixed, skewed bool) *Analysis {
 func unexplainedAnalysis(w *record.Watch, mixed, skewed bool) *Analysis {
 	newResult := func(t record.Timeline) *Analysis {
 		return &Analysis{
-			Timeline: t, Unclear: mixed || t.TwoLeaders, System: systemOf(w), label: w.Label,
+			Timeline: t, Unclear: mixed || t.TwoLeaders, System: systemOf(w), label: w.Label, logs: len(w.Logs()),
 			basisFor: func(p *record.Process) assume.Basis { return basisFor(w, p, basisOf(w)) },
 		}
 	}
@@ -105,9 +107,18 @@ func (s *Analysis) explain(q *analysis) {
 		s.findTroubles(q.end)
 	}
 	bootstrapped := q.bootstrapped()
+	lacksLogs := !q.majority(q.end, q.hasLog)
 	for _, part := range append([]*Analysis{s}, s.Parts...) {
-		part.bootstrapped, part.oneWitness, part.isOver = bootstrapped, !q.merged, q.isOver
+		part.bootstrapped, part.end = bootstrapped, q.end
+		part.lacksLogs, part.isOver = lacksLogs, q.isOver
 	}
+}
+
+// hasLog reports whether a member has a log of its own, which may go on under another id.
+func (q *analysis) hasLog(member *server) bool {
+	return slices.ContainsFunc(q.servers, func(s *server) bool {
+		return s.log != nil && record.BareName(s.name) == record.BareName(member.name)
+	})
 }
 
 // addressed returns [Analysis.Addressed] and [Analysis.MissesPeer].
@@ -127,7 +138,7 @@ func (q *analysis) addressed() (members []health.Member, missesPeer bool) {
 func (q *analysis) extent() (first, last record.Place) {
 	for _, s := range q.servers {
 		p := s.log
-		if p == nil || p.Name == "" || !p.First.Known() {
+		if p == nil || !p.First.Known() {
 			continue
 		}
 		if !first.Known() || timeOf(p.First) < timeOf(first) {
@@ -167,7 +178,7 @@ func (q *analysis) processEnds() map[string][]stretch {
 			}
 		}
 		stopped := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Shutdown && !i.To.Known() })
-		if s.log != nil && s.log.Name != "" && (stopped || s.removedAt(q.end)) {
+		if s.log != nil && (stopped || s.removedAt(q.end)) {
 			ends[s.name] = append(ends[s.name], stretch{timeOf(s.log.Last), forever})
 		}
 	}
@@ -265,7 +276,7 @@ func (s *Analysis) Writer(m *record.Moment) string {
 // Label returns the name by which an operator knows a server. It is empty if the log has several, and the line names none.
 func (s *Analysis) Label(id spec.ID) string {
 	switch {
-	case id == spec.Nil && (len(s.Lanes) > 2 || s.First.Known()):
+	case id == spec.Nil && (len(s.Lanes) > 2 || s.logs > 1):
 		return ""
 	case id == spec.Nil, id == s.Unnamed, s.Group == nil:
 		return record.UnnamedServer

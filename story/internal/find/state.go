@@ -83,15 +83,19 @@ func (s *server) openAbsence() *Incident {
 	return i
 }
 
+// lastsUntil reports whether a complaint has gone on for a while, and up to the end of the logs.
+func lastsUntil(m *record.Moment, end instant) bool {
+	last := timeOf(m.Complaint.Until)
+	return last.since(timeOf(m.Place)) >= limit.Stuck && end.since(last) <= limit.Settling && !record.OverAt(m.Complaint).Known()
+}
+
 // findTroubles adds to the state what servers still complain of at the end.
 func (s *Analysis) findTroubles(end instant) {
 	for _, m := range s.Moments {
 		if m.Kind != record.Troubled || m.Complaint.Repair == spec.RepairQuota {
 			continue
 		}
-		c := m.Complaint
-		goesOn := timeOf(c.Until).since(timeOf(m.Place)) >= limit.Stuck && end.since(timeOf(c.Until)) <= limit.Settling && !record.OverAt(c).Known()
-		if goesOn && (c.Kind == spec.Lags || s.StatesCause(m)) {
+		if lastsUntil(m, end) && (m.Complaint.Kind == spec.Lags || s.StatesCause(m)) {
 			s.State.Ongoing = append(s.State.Ongoing, m)
 		}
 	}

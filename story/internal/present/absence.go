@@ -209,7 +209,7 @@ func (c *Cluster) showsAway(l *link) bool {
 	}
 	isHeardOf := !c.isLogGiven(s) && record.Between(since, s.reached()) > limit.ClockSlack // its requests stand for its lines
 	isSilent := s.isSilentSince(since) && !isHeardOf && !c.hasLostOnlyOneLink(l)
-	isRefused := l.Cause == spec.Refused
+	isRefused := l.Cause == spec.Refused && isAfter(l.Refused, since) // an older refusal is that of another fault
 	switch {
 	case c.logsOnlyFailures(l) && !c.isPeerLogGiven(witness): // it ends in a complaint either way, and no other log shows how old that is
 		return false

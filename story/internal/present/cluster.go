@@ -128,7 +128,7 @@ func (c *Cluster) leaderOf(l *record.Lead) *server {
 	name := c.watch.LeaderOf(l)
 	successor := c.named[record.BareName(name)]
 	switch {
-	case l.IsOwn && c.watch.Merged: // a single stream may have another server in each group
+	case l.IsOwn && !c.isShared:
 		return c.server(c.watch.NameOfLog(l.Log))
 	case successor != nil && successor.log != nil && c.server(name).isRemoved():
 		return successor

@@ -126,7 +126,7 @@ func (now *State) isAway(s *server) bool {
 func (c *Cluster) followLast(now *State, last *lead) {
 	leader := last.leader
 	now.GroupState, now.Elected, now.Stranded = c.stateOf(last), last.Elected, c.stranded()
-	if !c.isWitnessed(leader) {
+	if !c.isWitnessed(last) {
 		now.Leader, now.Term = "", 0
 	}
 	if now.Leader != "" && now.Stranded != nil && record.Between(now.Stranded.Since, leader.lastLine()) >= limit.Quiet {
@@ -184,12 +184,23 @@ func (c *Cluster) mayFollowUnseen(now *State) bool {
 }
 
 // isWitnessed reports whether some log would show the loss of a leader: its own, or that of a server that runs and still follows it.
-func (c *Cluster) isWitnessed(leader *server) bool {
+func (c *Cluster) isWitnessed(l *lead) bool {
+	leader := l.leader
 	return c.isLogged(leader) || c.any(func(s *server) bool {
 		runs := s.HasSpoken && c.absenceOf(s) == nil && !c.hasEndedLog(s)
 		hasLeader := !s.isAlone() && !s.staysAlone() && !s.mayHaveLeft() && !s.isRemoved()
-		return s != leader && runs && hasLeader
+		return s != leader && runs && hasLeader && !c.mayFollowAnother(s, l)
 	})
+}
+
+// mayFollowAnother reports whether a server may have found a successor to a leader without naming it. A follower of hashicorp/raft
+// names its leader only as it loses it or refuses a vote, and need not log the next election.
+func (c *Cluster) mayFollowAnother(s *server, l *lead) bool {
+	if s.IsBound || l.Term > 0 && s.FollowedTerm == l.Term { // its own log has that election
+		return false
+	}
+	hasLostIt := record.Between(l.Elected, s.Campaigned) > limit.Settling
+	return hasLostIt || l.Term == 0 && !c.isLogGiven(l.leader)
 }
 
 // mayHaveLeft reports whether a server's log ends in a campaign, or with the end of a process. A candidate may still hear a deposed
@@ -260,7 +271,7 @@ func (c *Cluster) leadersOfGroups(now *State) {
 	mayHaveNoMajority := c.majority(now.isAway) || slices.ContainsFunc(c.Standings(Seeking), c.isLastToWrite)
 	for _, l := range c.leads {
 		g := c.stateOf(l)
-		if mayHaveNoMajority || now.isAway(l.leader) || !c.isWitnessed(l.leader) {
+		if mayHaveNoMajority || now.isAway(l.leader) || !c.isWitnessed(l) {
 			g.Leader, g.Term = "", 0
 		}
 		now.Groups = append(now.Groups, g)

@@ -64,7 +64,7 @@ func complaintOf(id spec.ID, n *spec.Note) complaint {
 // what takes a repair: that is one fault for the whole cluster.
 func (w *Watch) keyOf(id spec.ID, n *spec.Note) complaint {
 	key := complaintOf(id, n)
-	if id == spec.Nil && w.Merged && n.Repair == spec.NoRepair {
+	if id == spec.Nil && n.Repair == spec.NoRepair {
 		key.about += " in " + w.process().Name
 	}
 	return key
@@ -78,7 +78,7 @@ func (w *Watch) complains(id spec.ID, note *spec.Note) *Moment {
 // dated is [Watch.here] for a line that may continue the one before it, and then has its time.
 func (w *Watch) dated() Place {
 	now := w.here()
-	if now.Time == 0 && w.Merged && w.Printed {
+	if now.Time == 0 && w.Printed {
 		now.Time = w.journal.current.Last.Time
 	}
 	return now
@@ -175,9 +175,6 @@ func (c *complained) explain(s *Observation) {
 // itself reports whether a server names itself in a line. It is never out of its own reach: one part of it was too slow to answer
 // another, such as the controller and the broker in one process of Kafka's.
 func (w *Watch) itself(id spec.ID, n *spec.Note) bool {
-	if id == spec.Nil && !w.Merged {
-		id = w.only()
-	}
 	return id != spec.Nil && w.group != nil && n.Peer == id
 }
 
@@ -198,14 +195,18 @@ func (w *Watch) settled(m *Moment) bool {
 	return later(w.elected) || hasLane && later(w.lanes[m.Server].campaigned)
 }
 
-// precedesFirstStep reports whether a complaint is from before the first step of its log, and the health does not depend on it. Such
-// lines are mostly those of a start.
+// precedesFirstStep reports whether a complaint lies between the start of a process and the first step of its log, and the health does
+// not depend on it. A server that starts complains until it has found its peers. In a log that begins later, such a line may be the
+// cause of that step.
 func (w *Watch) precedesFirstStep(m *Moment) bool {
 	c := m.Complaint
-	if !w.Merged || m.Server != spec.Nil || c.writer == nil {
+	if m.Server != spec.Nil || c.writer == nil || !c.writer.HasStepped() || w.isShared() {
 		return false
 	}
-	return c.writer.HasStepped() && c.Repair == spec.NoRepair && !FailsToWrite(&c.Note)
+	isItsStart := func(o *Observation) bool {
+		return o.Kind == ProcessStarted && o.Log == c.writer && CompareLines(o.Ref, m.Ref, w.Backwards) < 0
+	}
+	return c.Repair == spec.NoRepair && !FailsToWrite(&c.Note) && slices.ContainsFunc(w.journal.observations, isItsStart)
 }
 
 // add counts later lines of the same kind.

@@ -36,7 +36,7 @@ type Renaming struct{ First, Last, Label string }
 
 // Renamings returns each of them once.
 func (w *Watch) Renamings() (all []Renaming) {
-	if !w.Merged || w.Groups == nil { // one file may have the lines of several servers
+	if w.Groups == nil || w.SharedLog() {
 		return nil
 	}
 	add := func(r Renaming) {

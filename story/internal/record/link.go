@@ -104,6 +104,9 @@ func (l *Link) answers(at Place) {
 }
 
 func (l *Link) miss(o *Observation) {
+	if o.Note.Kind == spec.LosesLeader && l.GaveUp.Known() && Between(l.Missed.Last, o.Place) > limit.Quiet {
+		l.Missed, l.Cause = Series{}, spec.NoCause // to lose that leader again, it must have heard it in between
+	}
 	l.Missed.add(o.Place)
 	l.IsOfRaft = l.IsOfRaft || o.Group != nil
 	if o.Note.Kind == spec.LosesLeader {
@@ -147,9 +150,22 @@ func (l *Link) Join(other *Link) {
 	if len(other.Endings) > len(l.Endings) {
 		l.Endings = other.Endings
 	}
-	l.Cause = cmp.Or(other.Cause, l.Cause)
+	l.Cause = cmp.Or(other.causeSince(l.Answered), l.causeSince(l.Answered))
 	l.Missed = l.Missed.since(l.Answered).join(other.Missed.since(l.Answered))
 	l.Broken = l.Broken.since(l.Reached).join(other.Broken.since(l.Reached))
+}
+
+// causeSince returns the cause of the complaints, unless it may be older than an answer of the peer under another name. Only a
+// refusal has a time of its own.
+func (l *Link) causeSince(answer Place) spec.Cause {
+	notBefore := l.Missed.First
+	if l.Cause == spec.Refused {
+		notBefore = l.Refused
+	}
+	if notBefore.Time < answer.Time {
+		return spec.NoCause
+	}
+	return l.Cause
 }
 
 // since returns a series, or none if it has ended before a line.

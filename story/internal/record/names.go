@@ -9,11 +9,11 @@ import (
 
 // SharedLog reports whether several servers write the only log. Then a line that names no server says nothing.
 func (w *Watch) SharedLog() bool {
-	if w.Merged {
+	if w.Merged { // the caller has sorted the lines by server
 		return false
 	}
 	for _, part := range append([]*Watch{w}, w.others...) {
-		if part != nil && part.writers() > 1 {
+		if part != nil && part.isShared() {
 			return true
 		}
 	}
@@ -35,16 +35,29 @@ func (w *Watch) hasSeveralOwners() bool {
 	return false
 }
 
-// writers counts the servers that have written lines of a group.
-func (w *Watch) writers() int {
-	names := make(map[string]bool)
+// isShared is [Watch.SharedLog] for the lines of one group. A server that is replaced under its own name is still one writer.
+func (w *Watch) isShared() bool {
+	if w.Merged {
+		return false
+	}
+	label := func(l *Lane) string { return w.group.Label(l.ID) }
+	var first *Lane
 	for _, l := range w.lanes {
-		if l != nil && (l.lines > 0 || l.spoke) {
-			names[w.Label(ServerRef{Group: w.group, ID: l.ID})] = true
+		switch {
+		case !l.hasWritten():
+		case first == nil:
+			first = l
+		case BareName(label(l)) != BareName(label(first)):
+			return true
+		case w.Joined && label(l) != label(first): // they ran at the same time, so neither has replaced the other
+			return true
 		}
 	}
-	return len(names)
+	return false
 }
+
+// hasWritten reports whether a server has lines of its own. l may be nil.
+func (l *Lane) hasWritten() bool { return l != nil && (l.lines > 0 || l.spoke) }
 
 // UnnamedServer is what sentences call the writer of a log that never names it.
 const UnnamedServer = "this server"
@@ -111,7 +124,7 @@ func (w *Watch) Knows(x ServerRef) bool {
 // only is the server that wrote all lines; Nil if there are several.
 func (w *Watch) only() (id spec.ID) {
 	for _, l := range w.lanes {
-		if l != nil && (l.lines > 0 || l.spoke) {
+		if l.hasWritten() {
 			if id != spec.Nil {
 				return spec.Nil
 			}

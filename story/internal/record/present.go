@@ -66,7 +66,7 @@ func (w *Watch) update(o *Observation) {
 		return
 	}
 	o.Log.Now.see(o)
-	if !w.Merged && o.By.ID != spec.Nil {
+	if !w.Merged && o.By.ID != spec.Nil { // the log may turn out to be shared
 		now.writer(o.By).see(o)
 	}
 	switch {

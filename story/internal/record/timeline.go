@@ -68,7 +68,7 @@ func (w *Watch) timeline(skewed bool) Timeline {
 	}
 	s.Reigns = slices.SortedFunc(maps.Values(w.reigns), func(a, b *Reign) int { return cmp.Compare(a.Term, b.Term) })
 	for k, m := range s.Moments {
-		if m.Kind == Troubled && m.Server == spec.Nil {
+		if m.Kind == Troubled && (m.Server == spec.Nil || m.Complaint.ofProcess) {
 			s.Moments[k] = w.withServer(m)
 		}
 	}
@@ -81,12 +81,16 @@ func (w *Watch) timeline(skewed bool) Timeline {
 
 // withServer gives a complaint that names no server the one whose log has it, if the group knows that server.
 func (w *Watch) withServer(m *Moment) *Moment {
-	if !w.Merged || m.Complaint.writer == nil {
-		m.Server = w.only()
-		return m
-	}
 	named := *m // the original must go on showing that it came before the first step of its log
-	named.Server = w.group.Find(m.Complaint.writer.Name)
+	switch log := m.Complaint.writer; {
+	case w.isShared(): // that may have turned out only after this line
+		named.Server = spec.Nil
+	case m.Server != spec.Nil:
+	case log != nil && log.Name != "":
+		named.Server = w.group.Find(log.Name)
+	default:
+		named.Server = w.only()
+	}
 	return &named
 }
 

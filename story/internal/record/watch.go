@@ -16,7 +16,8 @@ type Watch struct {
 	// that matter.
 	Clock func() int64 `state:"-"`
 
-	// Merged: the lines come from the logs of several servers.
+	// Merged: the lines come from the logs of several servers. So no log is shared, and times order the story. A log is judged
+	// alike with and without it.
 	Merged bool
 	// Joined: one file has the logs of several servers, not sorted by time. This is only known at the end.
 	Joined bool
@@ -136,7 +137,7 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 		w.raft(l, a)
 	}
 	l.last = Place{Event: w.events, Ref: w.ref}
-	if w.Merged || w.Detailed { // otherwise reading the time costs more than the rest of the story
+	if w.Printed || w.Merged || w.Detailed { // in a trace of actions, reading the time costs more than the rest of the story
 		l.last.Time = w.Clock()
 	}
 	w.events++
@@ -176,17 +177,12 @@ func (w *Watch) hearProcess(a *spec.Action) {
 	if w.recordNote(nil, &a.Note) || !troubles[a.Note.Kind] {
 		return
 	}
-	if !w.Merged {
-		w.complains(spec.Nil, &a.Note)
-		return
+	part, writer := w, spec.Nil // a log that starts late may never show a step
+	if self := w.process().self; self.ID != spec.Nil && !w.of(self.Group).isShared() {
+		part, writer = w.of(self.Group), self.ID
 	}
-	if self := w.process().self; self.ID != spec.Nil {
-		part := w.of(self.Group)
-		part.ref = a.Ref
-		if m := part.complains(self.ID, &a.Note); m != nil {
-			m.Complaint.ofProcess = true
-		}
-	} else if m := w.complains(spec.Nil, &a.Note); m != nil { // a log that starts late may never show a step
+	part.ref = a.Ref
+	if m := part.complains(writer, &a.Note); m != nil {
 		m.Complaint.ofProcess = true
 	}
 }
@@ -289,6 +285,7 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 // leads records that a server leads a term. Own means that the line is its own, and won that the line
 // shows its election.
 func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
+	w.backdate(id, term)
 	if r := w.last; r != nil && r.Leader == id && r.Term == term && !won && (!own || r.Own.Known()) {
 		return
 	}
@@ -333,6 +330,22 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 			r.Won = l.won
 		}
 		l.won = Place{}
+	}
+}
+
+// backdate moves the first sight of a leader to the current line, if that was written clearly earlier. Logs are merged by cause and
+// not by time, so a follower that has restarted may be read first. Without the leader's own log, nothing else corrects that.
+func (w *Watch) backdate(leader spec.ID, term uint64) {
+	if !w.Printed {
+		return
+	}
+	r := w.reigns[term]
+	if r == nil || r.Leader != leader || r.Won.Known() {
+		return
+	}
+	if now := w.here(); now.Time != 0 && Between(now, r.Seen) > limit.ClockSlack {
+		r.Seen = now
+		w.recordReign(leader, term)
 	}
 }
 
