@@ -37,7 +37,7 @@ func (d *Driver) beginStory(o Options) {
 	}
 	d.story = w
 	d.Checker.Watch = w.See
-	if w.Printed && t.adapter.OwnLog {
+	if t.adapter.OwnLog {
 		d.Checker.Watch = seeUnlessOfTest(w)
 	}
 }

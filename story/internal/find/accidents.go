@@ -45,7 +45,7 @@ func (q *analysis) accidents(s *server) {
 			if i.OtherMember = q.otherMemberRemoved(l.start); i.OtherMember != "" {
 				i.assumed = assume.List{{Kind: assume.OwnNames}}
 			}
-			i.assumed = slices.Concat(i.assumed, q.stillMember(s, l), q.oneGroup(s, all[k-1], l))
+			i.assumed = slices.Concat(i.assumed, q.stillMember(s, l.start), q.oneGroup(s, all[k-1], l))
 			q.relapse(s, l, i)
 		case empty == nil && l.start != nil && l.find(record.WasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))

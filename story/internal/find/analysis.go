@@ -161,7 +161,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil
 	q.gather(w)
 	for _, f := range finders {
-		if f.appliesTo(q) {
+		if !f.needsClocks || !skewed {
 			f.run(q)
 		}
 	}

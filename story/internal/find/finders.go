@@ -145,11 +145,6 @@ var finders = []finder{
 	},
 }
 
-// appliesTo reports whether the lines have what a finder needs.
-func (f *finder) appliesTo(q *analysis) bool {
-	return !f.needsClocks || !q.skewed
-}
-
 // eachServer makes a finder for the cluster out of one for a single server.
 func eachServer(find func(*analysis, *server)) func(*analysis) {
 	return func(q *analysis) {

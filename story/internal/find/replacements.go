@@ -21,14 +21,15 @@ func (q *analysis) joinsAnew(s *server, had *event, l *incarnation, earlier []*i
 		return true
 	}
 	former := q.lastMember(earlier)
-	return former != nil && former != s && q.retiredBefore(former, l.start) || q.mayBeReplacedUnseen(had, l)
+	isReplaced := former != nil && former != s && q.retiredBefore(former, l.start)
+	return isReplaced || q.mayBeReplacedUnseen(had, l)
 }
 
 // mayBeReplacedUnseen reports whether a server starts in its old group under a new id, and no other log would show the removal of
-// the old one. Its own log shows that only once it has caught up. A voter of KRaft draws such an id whenever it is formatted.
+// the old one. Its own log shows that only once it has caught up.
 func (q *analysis) mayBeReplacedUnseen(had *event, l *incarnation) bool {
 	before, now := had.Observation.By, l.find(record.FoundNoData).Observation.By
-	if now.Group == nil || now.Group != before.Group || now.Group.Protocol != nil {
+	if now.Group != before.Group {
 		return false
 	}
 	isWitness := func(s *server) bool { return s != l.start.by && s.runsAt(l.start.at(), l.start.at()) }
@@ -74,11 +75,7 @@ func (q *analysis) otherMemberRemoved(start *event) string {
 
 // stillMember returns the guess that a server had not been removed before a start, unless another one still counts on it then.
 // The removal may be older than the logs, or stand in one that is not among them.
-func (q *analysis) stillMember(s *server, l *incarnation) assume.List {
-	if l.isTakenForOldMember() {
-		return nil
-	}
-	start := l.start
+func (q *analysis) stillMember(s *server, start *event) assume.List {
 	from, to := min(timeOf(start.Proof), start.at()).minus(limit.ClockSlack), start.at().plus(limit.Joining)
 	if k := slices.IndexFunc(s.members.between(start.at(), to), func(e *event) bool { return e.Kind == record.Added && !e.replayed() }); k >= 0 {
 		to = s.members.between(start.at(), to)[k].at() - 1

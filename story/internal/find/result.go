@@ -107,18 +107,22 @@ func (s *Analysis) explain(q *analysis) {
 		s.findTroubles(q.end)
 	}
 	bootstrapped := q.bootstrapped()
-	lacksLogs := !q.majority(q.end, q.hasLog)
+	lacksLogs := !q.hasLogsOfMajority()
 	for _, part := range append([]*Analysis{s}, s.Parts...) {
 		part.bootstrapped, part.end = bootstrapped, q.end
 		part.lacksLogs, part.isOver = lacksLogs, q.isOver
 	}
 }
 
-// hasLog reports whether a member has a log of its own, which may go on under another id.
-func (q *analysis) hasLog(member *server) bool {
-	return slices.ContainsFunc(q.servers, func(s *server) bool {
-		return s.log != nil && record.BareName(s.name) == record.BareName(member.name)
-	})
+// hasLogsOfMajority reports whether most members have a log of their own, which may go on under another id.
+func (q *analysis) hasLogsOfMajority() bool {
+	isLogged := make(map[string]bool)
+	for _, s := range q.servers {
+		if s.log != nil {
+			isLogged[record.BareName(s.name)] = true
+		}
+	}
+	return q.majority(q.end, func(member *server) bool { return isLogged[record.BareName(member.name)] })
 }
 
 // addressed returns [Analysis.Addressed] and [Analysis.MissesPeer].

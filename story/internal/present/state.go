@@ -196,11 +196,7 @@ func (c *Cluster) isWitnessed(l *lead) bool {
 // mayFollowAnother reports whether a server may have found a successor to a leader without naming it. A follower of hashicorp/raft
 // names its leader only as it loses it or refuses a vote, and need not log the next election.
 func (c *Cluster) mayFollowAnother(s *server, l *lead) bool {
-	if s.IsBound || l.Term > 0 && s.FollowedTerm == l.Term { // its own log has that election
-		return false
-	}
-	hasLostIt := record.Between(l.Elected, s.Campaigned) > limit.Settling
-	return hasLostIt || l.Term == 0 && !c.isLogGiven(l.leader)
+	return !s.IsBound && l.Term == 0 && !c.isLogGiven(l.leader)
 }
 
 // mayHaveLeft reports whether a server's log ends in a campaign, or with the end of a process. A candidate may still hear a deposed

@@ -200,7 +200,9 @@ func (w *Watch) settled(m *Moment) bool {
 // cause of that step.
 func (w *Watch) precedesFirstStep(m *Moment) bool {
 	c := m.Complaint
-	if m.Server != spec.Nil || c.writer == nil || !c.writer.HasStepped() || w.isShared() {
+	// Earlier releases saved all such complaints of a single log without their server, but did not set ofProcess.
+	hadNoWriter := m.Server == spec.Nil && c.ofProcess
+	if !hadNoWriter || c.writer == nil || !c.writer.HasStepped() || w.isShared() {
 		return false
 	}
 	isItsStart := func(o *Observation) bool {

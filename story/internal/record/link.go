@@ -104,8 +104,8 @@ func (l *Link) answers(at Place) {
 }
 
 func (l *Link) miss(o *Observation) {
-	if o.Note.Kind == spec.LosesLeader && l.GaveUp.Known() && Between(l.Missed.Last, o.Place) > limit.Quiet {
-		l.Missed, l.Cause = Series{}, spec.NoCause // to lose that leader again, it must have heard it in between
+	if o.Note.Kind == spec.LosesLeader && Between(l.Missed.Last, o.Place) > limit.Quiet {
+		l.Missed, l.Cause = Series{}, spec.NoCause // to lose it as its leader, it must have heard it since
 	}
 	l.Missed.add(o.Place)
 	l.IsOfRaft = l.IsOfRaft || o.Group != nil

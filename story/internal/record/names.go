@@ -40,16 +40,14 @@ func (w *Watch) isShared() bool {
 	if w.Merged {
 		return false
 	}
-	label := func(l *Lane) string { return w.group.Label(l.ID) }
+	nameOf := func(l *Lane) string { return BareName(w.group.Label(l.ID)) }
 	var first *Lane
 	for _, l := range w.lanes {
 		switch {
 		case !l.hasWritten():
 		case first == nil:
 			first = l
-		case BareName(label(l)) != BareName(label(first)):
-			return true
-		case w.Joined && label(l) != label(first): // they ran at the same time, so neither has replaced the other
+		case nameOf(l) != nameOf(first):
 			return true
 		}
 	}
