@@ -14,7 +14,7 @@ import (
 // oneStream is an input that is not merged from several logs.
 type oneStream interface {
 	Concatenated() (joined, inBlocks bool, repeatsUntil spec.Ref)
-	HasOneWriter(*spec.Groups) bool
+	decode.Timed
 }
 
 // isInBlocks reports whether a stream seems to have the log of one server after that of another.
@@ -24,7 +24,7 @@ func (t *Trace) isInBlocks() bool {
 		return false
 	}
 	_, inBlocks, _ := log.Concatenated()
-	return inBlocks && !log.HasOneWriter(t.Groups)
+	return inBlocks && !decode.HasOneWriter(log, t.Groups)
 }
 
 // mayBeOfAnother reports whether a line may be taken for that of the wrong server, because the only log has turned out to
