@@ -265,11 +265,18 @@ func (c *liveCheck) release(due time.Duration) error {
 	return nil
 }
 
-// mayBringOlder reports whether the first lines of a file are still being read, and may show that it belongs to a cluster.
+// mayBringOlder reports whether the first lines of a file are still being read or placed, and may show that it belongs to a cluster.
 func (c *liveCheck) mayBringOlder(f *feed) bool {
 	g := f.logs[""]
 	undecided := len(f.order) == 0 || g != nil && g.cluster == nil && g.whole() && c.mayJoin(g)
-	return undecided && f.busy(c.now)
+	return undecided && (f.busy(c.now) || slices.ContainsFunc(f.order, c.awaitsPlan))
+}
+
+// awaitsPlan reports whether a log has been read, and the next plan will place it. Until then, the clusters do not know which of
+// their links it turns into guesses.
+func (c *liveCheck) awaitsPlan(g *liveLog) bool {
+	const patience = 5 * hold // no plan is made while a saved cluster is read again
+	return g.survey != nil && !g.planned && c.now-g.began < patience
 }
 
 // drain checks all lines that wait.

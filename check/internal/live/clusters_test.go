@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/dev/inputtest"
 	"github.com/tracecheck/tracecheck/replay"
@@ -154,8 +156,8 @@ func TestTwoClusters(t *testing.T) {
 	require.True(t, questions > 0 || *anywayMatch != "")
 }
 
-// TestRunsNamedAsPieces: only the terms of n2 begin again, and so show that the other servers' files may be of two runs too.
-func TestRunsNamedAsPieces(t *testing.T) {
+// runsNamedAsPieces returns two runs. Only the terms of n2 begin again, and so show that the other servers' files may be of two too.
+func runsNamedAsPieces(t *testing.T) []inputtest.File {
 	a, err := inputtest.Read("../../../" + mistakes + "etcd-voter-never-starts")
 	require.NoError(t, err)
 	b, err := inputtest.Read("../../../story/testdata/recordings/etcd-faults")
@@ -165,10 +167,37 @@ func TestRunsNamedAsPieces(t *testing.T) {
 	b = inputtest.Later(b, end.Sub(beginning).Truncate(time.Second)+10*time.Second)
 	minute := end.Truncate(time.Minute)
 	a, b = inputtest.Since(a, minute.Add(12429*time.Millisecond)), inputtest.Since(b, minute.Add(40582*time.Millisecond))
-	followed := asFollowed(t, slices.Concat(inputtest.Renamed(a, "%s.1"), b))
+	return slices.Concat(inputtest.Renamed(a, "%s.1"), b)
+}
+
+func TestRunsNamedAsPieces(t *testing.T) {
+	followed := asFollowed(t, runsNamedAsPieces(t))
 	require.Contains(t, followed.details(), "I01")
 	require.Equal(t, replay.Inconclusive, report.VerdictOf(followed.reports))
 	require.Empty(t, followed.alarms)
+}
+
+// TestSlowFileIsPlacedFirst: on a busy machine, any one file may be read after the others have formed their cluster.
+func TestSlowFileIsPlacedFirst(t *testing.T) {
+	files := runsNamedAsPieces(t)
+	for slow := range files {
+		s := newSimulation(t, drive.Options{})
+		read := func(f inputtest.File) {
+			d := &delivery{from: s.feedOf(f.Name)}
+			for k, line := range strings.Split(strings.TrimSpace(string(f.Text)), "\n") {
+				d.lines = append(d.lines, prefixedLine{Record: ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(k+1))}})
+			}
+			require.NoError(t, s.take(d, s.now))
+		}
+		s.feedOf(files[slow].Name).behind = true
+		for _, f := range slices.Concat(files[:slow], files[slow+1:]) {
+			read(f)
+		}
+		s.waitUntil(2 * hold)
+		read(files[slow])
+		s.waitUntil(10 * hold)
+		require.Empty(t, s.interrupt().alarms, files[slow].Name)
+	}
 }
 
 // TestRunsBridgedByOneServer: only n2 has a log in both runs, and that these are pieces of one log is a guess.
