@@ -35,7 +35,7 @@ func (l *lines) guesses() assume.List {
 
 // guessesOfTimes returns the guess that the lines are in order, if a time stamp has gone back or is missing. Otherwise it returns nil.
 func (l *lines) guessesOfTimes() assume.List {
-	if l.undated.ref == 0 {
+	if l.undated.ref == 0 || l.group.OfStates { // among states, it puts only later findings in doubt; see [trial.doubtOldState]
 		return nil
 	}
 	return inPlace

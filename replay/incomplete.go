@@ -6,12 +6,14 @@ import (
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
+	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // This file makes findings inconclusive if a recording of states shows less than its header promises. A correct leader seems to lack
-// a majority, for example, if the states of its voters are missing. There are three signs: a server's states begin late, a clock is too
-// coarse to order two files, or a key of the header is misspelt.
+// a majority, for example, if the states of its voters are missing. These are the signs: a server's states begin late, their numbers
+// have a gap, an old state follows newer ones, a clock is too coarse to order two files, or a key of the header is misspelt.
+// Each is only a guess, so it switches off no check.
 
 // beginningOfRun is what the first states say about where a recording begins.
 type beginningOfRun struct {
@@ -32,7 +34,7 @@ func (t *trial) watchBeginning(a *spec.Action, isFirst bool) {
 	if !b.hasStates {
 		b.hasStates, b.mayBeUnderWay = true, isFirst && !isInitial
 	}
-	hasKnownOrigin := !isFirst || isInitial // the state before this one is recorded, or is the empty one
+	hasKnownOrigin := !isFirst || isInitial || campaignsFromTermOne(state) // the state before this one is recorded, or is the empty one
 	if !b.hasSeenCampaign() && state.Role >= spec.Candidate && hasKnownOrigin {
 		b.firstCampaign = state.CurrentTerm
 	}
@@ -58,21 +60,60 @@ func isInitialState(state *spec.State) bool {
 	return state.LastIndex == 0 && state.CurrentTerm <= 1 && !hasVoted
 }
 
-// guessesOfStates returns the guesses that make a breach of a rule inconclusive in a recording of states, or nil.
+// campaignsFromTermOne reports whether a state begins the first election of servers that start in term 1, as those of raft.tla do.
+// If they start in term 0, a later first state may still show that the run was under way.
+func campaignsFromTermOne(state *spec.State) bool {
+	return state.Role == spec.Candidate && state.CurrentTerm == 2 && state.LastIndex == 0
+}
+
+// guessesOfStates returns the guesses that make any breach of a rule inconclusive in a recording of states, or nil.
 func (t *trial) guessesOfStates(r *spec.Rule) assume.List {
 	switch key := conventions.Misspelt(&t.group.Recording); {
 	case r.Invariant() && r.Topics.HasAny(ruletopic.SingleVote|ruletopic.Leaders): // two votes or two leaders need only their two lines
 	case key != "":
 		return assume.LocalGuess(assume.KeysMean, fmt.Sprintf("%q in the header means nothing", key), fmt.Sprintf("%q in the header was meant to allow it", key))
-	case t.beginning.late != spec.Nil && t.group.WholeRun:
-		name := t.group.NameOf(t.beginning.late)
-		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of server "+name,
-			"the states of "+name+` begin late; record them from its first start, and append after a restart, or else leave out "wholeRun"`)
+	case t.beginning.late != spec.Nil && isOfMembership(r): // every reading takes the first voters that it sees for the founders
+		return t.guessesOfWholeRun()
 	case r == spec.CommitQuorum && t.beginning.mayBeUnderWay && !t.beginning.hasSeenCampaign(): // only recorded RPCs show the leader
 		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of the run",
 			`the recording begins after the election; record from the first start, or else leave out "wholeRun"`)
 	}
 	return nil
+}
+
+func isOfMembership(r *spec.Rule) bool { return r.ID[0] == 'M' }
+
+// guessesOfWholeRun returns the guess that no state is missing, if a line speaks against it. Only the findings that a missing
+// line can explain rest on it.
+func (t *trial) guessesOfWholeRun() assume.List {
+	switch {
+	case t.beginning.late != spec.Nil && t.group.WholeRun:
+		name := t.group.NameOf(t.beginning.late)
+		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of server "+name,
+			"the states of "+name+` begin late; record them from its first start, and append after a restart, or else leave out "wholeRun"`)
+	case t.group.OfStates && t.lines.hasNumberGap:
+		return assume.LocalGuess(assume.InOrder, `the gaps in "seq" hold no step`,
+			`a line that is missing by its "seq" explains it; if that key does not number the lines, call it "_seq"`)
+	}
+	return nil
+}
+
+const afterOldState = "some states came late or were sent twice; check the file that the servers wrote"
+
+// doubtByLines doubts a finding about a call that needs every line in its place, if the states say otherwise.
+func (t *trial) doubtByLines(found *msgcheck.Finding) {
+	if guesses := t.guessesOfWholeRun(); guesses != nil {
+		found.Unless = guesses[0].Unless
+	} else if t.lines.undated.ref != 0 {
+		found.Unless = afterOldState
+	}
+}
+
+// doubtOldState doubts a finding from the first state on that may be late, or sent again. The machine has taken that for a step.
+func (t *trial) doubtOldState(f *Finding) {
+	if t.group.OfStates && t.lines.undated.ref != 0 && !f.Rule.Timeless {
+		f.Doubt(afterOldState)
+	}
 }
 
 // doubtTie doubts a finding that needs the order of two lines with the same time, and the later ones, which may follow from it.

@@ -39,6 +39,8 @@ type lines struct {
 	unknownNames []*unknownName // names that may not refer to any server
 	undated      undated
 
+	followsGap bool `state:"-"` // the current line is a state whose number is out of turn
+
 	action  *spec.Action
 	flaws   []*spec.Breach // of the current line
 	tallies [numLineRules]spec.Tally
@@ -106,7 +108,7 @@ func newLines(g *spec.Group, kin *lines) *lines {
 // look checks a line and reports whether to replay it. Its flaws are in l.flaws until the next call. A line that is
 // not replayed always has one.
 func (l *lines) look(a *spec.Action) (replay bool) {
-	l.action = a
+	l.action, l.followsGap = a, false
 	l.flaws = l.flaws[:0]
 	w := l.writer(a.Server)
 	switch {
@@ -114,6 +116,8 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 		replay = true
 	case a.Flags&spec.ClockSeq != 0:
 		replay = l.checkTime(w, a)
+	case l.group.OfStates:
+		replay = l.checkNumberOfState(w, a)
 	default:
 		replay = l.checkNumber(w, a)
 	}

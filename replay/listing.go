@@ -71,6 +71,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 	if f.strength < certain {
 		t.doubtIfGuessed(f)
 	}
+	t.doubtOldState(f)
 	if a.Flags&spec.SameLine != 0 || f.Doubtful {
 		f.strength = inDoubt // the line may just have been written twice
 	}

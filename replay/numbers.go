@@ -20,8 +20,6 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 	switch {
 	case last == 0, a.Seq == last+1, sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
-	case sparse && l.group.OfStates: // its reader has seen the restart with which the count began anew
-		l.tallies[numberRule].Verified++
 	case countsAnew(a, last):
 		l.tallies[numberRule].Verified++
 		w.countsAnew = !l.group.Complete
@@ -39,18 +37,55 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 		}
 		return false
 	default:
-		missing := fmt.Sprintf("lines %d to %d of server %s are", last+1, a.Seq-1, l.name())
-		if a.Seq == last+2 {
-			missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
-		}
-		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
+		l.reportGap(last)
 		w.gap = true
 		w.mayLackSends = true
-		l.hasNumberGap = true
 		w.steady = nil
 	}
 	w.seq = a.Seq
 	return true
+}
+
+// checkNumberOfState is [lines.checkNumber] for a state, whose reader has seen to restarts and copies. That reader only guesses
+// that the numbers are those of lines, so the action says nothing of a gap, and the first reading goes on checking all.
+func (l *lines) checkNumberOfState(w *writer, a *spec.Action) bool {
+	switch {
+	case a.Flags&spec.LinesLost != 0:
+		l.flaw(numberRule, inServer, "lines of server %s are missing before its line %d; its steps in that gap are unknown", l.name(), a.Seq)
+		a.Flags &^= spec.LinesLost
+		l.hasNumberGap, l.followsGap = true, true
+	case a.Flags&spec.SparseSeq != 0:
+		l.tallies[numberRule].Verified++
+	case w.seq == 0, a.Seq <= w.seq+1: // a copy, or a native action among the states
+		return l.checkNumber(w, a)
+	default:
+		l.reportGap(w.seq)
+		l.followsGap = true
+	}
+	w.seq = a.Seq
+	return true
+}
+
+// acrossGap returns an action as the readings get it that allow for missing lines.
+func (l *lines) acrossGap(a *spec.Action) *spec.Action {
+	if !l.followsGap {
+		return a
+	}
+	later := *a
+	later.Flags |= spec.LinesLost
+	if a.Kind != spec.BecomeLeader { // the state right after a restart or a timeout may be among the missing ones
+		later.Kind = spec.Observe
+	}
+	return &later
+}
+
+func (l *lines) reportGap(last uint64) {
+	missing := fmt.Sprintf("lines %d to %d of server %s are", last+1, l.action.Seq-1, l.name())
+	if l.action.Seq == last+2 {
+		missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
+	}
+	l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
+	l.hasNumberGap = true
 }
 
 // countsAnew reports whether a restart explains why the number of a line does not follow the last one.

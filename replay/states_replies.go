@@ -64,6 +64,7 @@ func (c *Checker) judgeSender(t *trial, r *msgcheck.Agreement, flags spec.Action
 func (c *Checker) listReplies(t *trial) {
 	for _, found := range t.replies.Take() {
 		if c.gaps == 0 && !t.hasLostLine { // otherwise the state may be among the lost lines
+			t.doubtByLines(&found)
 			c.listMessageFinding(t, &found)
 		}
 	}

@@ -27,16 +27,16 @@ import (
 
 var (
 	lawSeed   = flag.Uint64("law-seed", 1, "the seed of TestLaws")
-	lawRounds = flag.Int("law-rounds", 0, "in how many ways TestLaws writes each run; by default 100, or 6 with -short")
+	lawRounds = flag.Int("law-rounds", 0, "in how many ways TestLaws writes each run; by default 150, or 9 with -short")
 	lawKeep   = flag.String("law-keep", "", "the folder in which TestLaws keeps each recording that breaks a law")
 )
 
 // TestLaws writes legal and faulty runs in other ways, which it composes at random from those in rewrites_test.go. A recording that
-// shows the same must get the same verdict and stalls. One that shows less must not accuse a legal run.
+// shows the same must get the same verdict and stalls. The other laws are the values of [law].
 func TestLaws(t *testing.T) {
 	rounds := *lawRounds
 	if rounds == 0 {
-		rounds = map[bool]int{true: 6, false: 100}[testing.Short()]
+		rounds = map[bool]int{true: 9, false: 150}[testing.Short()]
 	}
 	for _, path := range runsForLaws(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(path), ".ndjson.gz"), func(t *testing.T) {
@@ -44,11 +44,11 @@ func TestLaws(t *testing.T) {
 			want := newRun(t, text, nil).answer(t, t.TempDir())
 			for round := range rounds {
 				r := newRun(t, text, rand.New(rand.NewPCG(*lawSeed+adapters.Hash(t.Name()), uint64(round))))
-				showsLess := round%3 == 2
-				ways := r.compose(showsLess)
+				law := lawOfRound[round%len(lawOfRound)]
+				ways := r.compose(law)
 				folder := t.TempDir()
 				got := r.answer(t, folder)
-				if !assert.True(t, want.allows(got, showsLess), "round %d, %s: %v %v became %v %v\n%.600s",
+				if !assert.True(t, want.allows(got, law), "round %d, %s: %v %v became %v %v\n%.600s",
 					round, ways, want.verdicts, want.stalls, got.verdicts, got.stalls, got.text) {
 					keep(t, folder, round)
 				}
@@ -98,11 +98,30 @@ type answer struct {
 	repeatsCall bool
 }
 
+// law says which answers a rewritten run may get.
+type law int
+
+const (
+	showsSame law = iota // the verdict, the first broken rule and the stalls stay
+	harmless             // a legal run conforms, and a faulty one does not
+	unclear              // a legal run is not accused, and a faulty one does not conform
+	allowed              // a legal run conforms; a fault may be out of sight
+	showsLess            // a legal run is not accused; a fault may be out of sight
+)
+
+var lawOfRound = []law{showsSame, showsSame, showsLess, showsSame, showsSame, showsLess, harmless, unclear, allowed}
+
 // allows reports whether another recording of the same run may get an answer.
-func (a answer) allows(other answer, showsLess bool) bool {
+func (a answer) allows(other answer, by law) bool {
+	isLegal := a.verdicts[0] == replay.Conforms
+	passes := !slices.ContainsFunc(other.verdicts, func(v replay.Verdict) bool { return v != replay.Conforms })
 	switch {
-	case showsLess:
-		return a.verdicts[0] != replay.Conforms || other.broken == nil
+	case by == showsLess, by == unclear && isLegal:
+		return !isLegal || other.broken == nil
+	case by == allowed:
+		return !isLegal || passes
+	case by != showsSame:
+		return passes == isLegal
 	case a.broken != nil && !slices.Contains(other.broken, a.broken[0]):
 		return false
 	case other.repeatsCall: // waits then seem shorter
@@ -140,12 +159,12 @@ func newRun(t *testing.T, text [][]byte, random *rand.Rand) *run {
 	return r
 }
 
-// compose applies a few rewrites, and returns their names. With showsLess, one of them loses evidence.
-func (r *run) compose(showsLess bool) (names []string) {
-	lossy := slices.DeleteFunc(slices.Clone(rewrites), func(w rewriting) bool { return !w.showsLess })
-	loss := lossy[r.IntN(len(lossy))].name
+// compose applies one rewrite of a law and a few that show the same, and returns their names.
+func (r *run) compose(by law) (names []string) {
+	ofLaw := slices.DeleteFunc(slices.Clone(rewrites), func(w rewriting) bool { return w.law != by })
+	first := pick(r, ofLaw...).name
 	for _, w := range rewrites {
-		isChosen := showsLess && w.name == loss || !w.showsLess && r.IntN(6) == 0
+		isChosen := w.name == first || w.law == showsSame && r.IntN(6) == 0
 		if isChosen && (w.applies == nil || w.applies(r)) {
 			w.change(r)
 			names = append(names, "<"+w.name+">")

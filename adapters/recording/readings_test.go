@@ -68,6 +68,7 @@ func describeAction(a *spec.Action, g *spec.Group) string {
 	}
 	say(a.Seq != 0, "seq=%d", a.Seq)
 	say(a.Flags&spec.LinesLost != 0, "after lost lines")
+	say(a.Flags&spec.Undated != 0, "perhaps old")
 	say(g.Profile.BootstrapTerm != 0, "bootstrapTerm=%d", g.Profile.BootstrapTerm)
 	return strings.Join(words, " ")
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -59,5 +58,3 @@ func (r *reader) askAboutRestart(object gjson.Result) bool {
 	}
 	return len(r.mistakes.List) > 0
 }
-
-var repeatedRestart = adapters.Outcome{Verdict: adapters.Ignored, Why: "repeated line"}

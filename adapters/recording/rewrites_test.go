@@ -13,26 +13,28 @@ import (
 
 // rewriting is another way to write down a run.
 type rewriting struct {
-	name      string
-	showsLess bool
-	applies   func(*run) bool // nil if it suits every run
-	change    func(*run)
+	name    string
+	law     law
+	applies func(*run) bool // nil if it suits every run
+	change  func(*run)
 }
 
 // rewrites are applied in this order: first the values, then the choice of lines, and last the files.
 var rewrites = []rewriting{
+	{name: "from term 1, without idle states", law: harmless, applies: (*run).startsIdle, change: (*run).startInTermOne},
 	{name: "counted from zero", applies: (*run).startsUncommitted, change: (*run).countFromZero},
 	{name: "optional fields", change: (*run).addOptionalFields},
 	{name: "a further key in entries", change: inEntries(func(r *run, e state) { e["client"], e["_seenAt"] = e["term"], r.Int() })},
-	{name: "zeros on some servers", showsLess: true, change: inEntries(func(r *run, e state) {
+	{name: "zeros on some servers", law: showsLess, change: inEntries(func(r *run, e state) {
 		e["command"] = pick(r, state{"op": e["command"]}, state{"op": e["command"], "ttl": 0})
 	})},
-	{name: "commands as bytes or absent", showsLess: true, change: inEntries(func(r *run, e state) {
+	{name: "commands as bytes or absent", law: showsLess, change: inEntries(func(r *run, e state) {
 		e["command"] = pick[any](r, state{"op": e["command"]}, "00ff", nil)
 	})},
-	{name: "short tails", showsLess: true, applies: (*run).hasIndexes, change: inLogs(func(_ *run, log []any) []any { return log[len(log)-1:] })},
-	{name: "only the end of the log", showsLess: true, applies: (*run).hasIndexes, change: inStates(showOnlyEnd)},
-	{name: "unreadable entries", showsLess: true, change: inLogs(func(r *run, log []any) []any {
+	{name: "only terms", law: allowed, change: inEntries(func(_ *run, e state) { delete(e, "command") })},
+	{name: "short tails", law: showsLess, applies: (*run).hasIndexes, change: inLogs(func(_ *run, log []any) []any { return log[len(log)-1:] })},
+	{name: "only the end of the log", law: showsLess, applies: (*run).hasIndexes, change: inStates(showOnlyEnd)},
+	{name: "unreadable entries", law: showsLess, change: inLogs(func(r *run, log []any) []any {
 		if r.IntN(4) == 0 {
 			log[r.IntN(len(log))] = []any{true}
 		}
@@ -52,24 +54,42 @@ var rewrites = []rewriting{
 		s[pick(r, "kv", "state", "store")] = state{pick(r, "group", "server", "ts", "event", "tracecheck", "lastApplied"): 1.7e9 + r.IntN(99)}
 		s["timer"], s["leader"], s["status"] = r.IntN(300), s["votedFor"], pick(r, "ok", "down", "leader")
 	})},
-	{name: "no promise, and gaps", showsLess: true, change: func(r *run) { delete(r.header, "wholeRun"); r.loseStates() }},
-	{name: "an excerpt", showsLess: true, change: func(r *run) {
+	{name: "no promise, and gaps", law: showsLess, change: func(r *run) { delete(r.header, "wholeRun"); r.loseStates() }},
+	{name: "an excerpt", law: showsLess, change: func(r *run) {
 		delete(r.header, "wholeRun")
 		delete(r.header, "voters")
 		r.lines = r.lines[len(r.lines)/2:]
 	}},
-	{name: "begins late", showsLess: true, change: func(r *run) { r.lines = r.lines[r.IntN(len(r.lines)):] }},
-	{name: "ends early", showsLess: true, applies: (*run).hasOnlyStates, change: func(r *run) { r.lines = r.lines[:1+r.IntN(len(r.lines))] }},
-	{name: "numbered, with gaps", showsLess: true, change: func(r *run) { r.number(); r.loseStates() }},
-	{name: "numbered, with a repeated batch", showsLess: true, applies: (*run).hasOnlyStates, change: (*run).repeatBatch},
+	{name: "begins late", law: showsLess, change: func(r *run) { r.lines = r.lines[r.IntN(len(r.lines)):] }},
+	{name: "ends early", law: showsLess, applies: (*run).hasOnlyStates, change: func(r *run) { r.lines = r.lines[:1+r.IntN(len(r.lines))] }},
+	{name: "numbered, with gaps", law: showsLess, change: func(r *run) { r.number(); r.loseStates() }},
+	{name: "numbered, with a repeated batch", law: unclear, applies: (*run).hasOnlyStates, change: func(r *run) { r.number(); r.repeatBatch() }},
+	{name: "a skipped number", law: harmless, change: func(r *run) {
+		steps := slices.Repeat([]int{1}, len(r.lines))
+		steps[r.IntN(len(steps))] = 2
+		r.countBy(steps)
+	}},
+	{name: "a count of messages", law: harmless, change: func(r *run) {
+		r.countBy(append(slices.Repeat([]int{1}, 12), slices.Repeat([]int{1, 3, 1, r.IntN(2), 1}, len(r.lines))...))
+	}},
 	{name: "numbered", applies: (*run).lacksNumbers, change: (*run).number},
 	{name: "another counter", applies: (*run).lacksNumbers, change: (*run).countOtherwise},
 	{name: "times in seconds", change: func(r *run) { r.stamp(time.Millisecond, time.RFC3339) }},
 	{name: "each state twice", change: (*run).doubleStates},
 	{name: "a file for each server", applies: (*run).hasWriters, change: func(r *run) { r.divide(time.Millisecond) }},
-	{name: "files with a coarse clock", showsLess: true, applies: (*run).hasWriters, change: func(r *run) { r.divide(time.Millisecond / 4) }},
-	{name: "a file begun anew", showsLess: true, applies: (*run).hasWriters, change: (*run).emptyAFile},
-	{name: "a misspelt key", showsLess: true, change: (*run).misspell},
+	{name: "files with a coarse clock", law: showsLess, applies: (*run).hasWriters, change: func(r *run) { r.divide(time.Millisecond / 4) }},
+	{name: "a file begun anew", law: showsLess, applies: (*run).hasWriters, change: (*run).emptyAFile},
+	{name: "sent again with their times", law: unclear, applies: (*run).isOneFileOfStates, change: func(r *run) {
+		r.stamp(time.Millisecond, time.RFC3339Nano)
+		r.repeatBatch()
+	}},
+	{name: "a clock that steps back", law: unclear, applies: (*run).isOneFileOfStates, change: func(r *run) {
+		period := 1 + r.IntN(len(r.lines))
+		for i, line := range r.lines {
+			line["time"] = 1790000000000 + i%period
+		}
+	}},
+	{name: "a misspelt key", law: showsLess, change: (*run).misspell},
 	{name: "flags for the header", applies: (*run).hasPlainHeader, change: (*run).useFlags},
 	{name: "a shipper's keys", change: (*run).ship},
 	{name: "rotated", change: (*run).rotate},
@@ -127,6 +147,8 @@ func (r *run) hasOnlyStates() bool {
 	return !slices.ContainsFunc(r.lines, func(line state) bool { return line["call"] != nil })
 }
 
+func (r *run) isOneFileOfStates() bool { return r.fileOf == nil && r.hasOnlyStates() }
+
 func (r *run) hasWriters() bool { return slices.ContainsFunc(r.lines, isState) }
 
 func (r *run) lacksNumbers() bool { return r.lines[0]["seq"] == nil }
@@ -155,11 +177,16 @@ func (r *run) countFromZero() {
 			}
 		}
 	}
-	inEntries(lower)(r)
+	r.inAllObjects(lower)
+}
+
+// inAllObjects changes each state, its entries, and what it has stored.
+func (r *run) inAllObjects(change func(*run, state)) {
+	inEntries(change)(r)
 	inStates(func(r *run, s state) {
 		stored, _ := s["stored"].(state)
-		lower(r, s)
-		lower(r, stored)
+		change(r, s)
+		change(r, stored)
 	})(r)
 }
 
@@ -225,6 +252,41 @@ func (r *run) number() {
 	}
 }
 
+// countBy raises the counter of each line's server by the step for that line.
+func (r *run) countBy(steps []int) {
+	last := map[string]int{}
+	for i, line := range r.lines {
+		last[writerOf(line)] += steps[i]
+		line["seq"] = last[writerOf(line)]
+	}
+}
+
+// startsIdle reports whether the run begins with an empty state in term 0 of each voter, and each has further states.
+func (r *run) startsIdle() bool {
+	voters, _ := r.header["voters"].([]any)
+	for _, line := range r.lines[:len(voters)] {
+		log, _ := line["log"].([]any)
+		goesOn := slices.ContainsFunc(r.lines[len(voters):], func(later state) bool { return isState(later) && writerOf(later) == writerOf(line) })
+		if !isState(line) || integer(line["term"])+integer(line["snapshotIndex"])+len(log) > 0 || !goesOn {
+			return false
+		}
+	}
+	return len(voters) > 0 && r.hasOnlyStates()
+}
+
+// startInTermOne raises all terms, and leaves out the states that follow no step.
+func (r *run) startInTermOne() {
+	raise := func(_ *run, object state) {
+		for _, key := range []string{"term", "lastLogTerm", "snapshotTerm"} {
+			if n := integer(object[key]); n > 0 || key == "term" && object[key] != nil {
+				object[key] = n + 1
+			}
+		}
+	}
+	r.lines = r.lines[len(r.header["voters"].([]any)):]
+	r.inAllObjects(raise)
+}
+
 func (r *run) countOtherwise() {
 	counter := pick(r,
 		func(i int, _ state) any { return i + 1 },
@@ -240,7 +302,6 @@ func (r *run) countOtherwise() {
 }
 
 func (r *run) repeatBatch() {
-	r.number()
 	end := len(r.lines) - r.IntN(len(r.lines)/2+1)
 	var batch []state
 	for _, line := range r.lines[end-r.IntN(end/2+1) : end] {

@@ -1,10 +1,13 @@
 package recording
 
 import (
+	"cmp"
+	"hash/crc32"
 	"slices"
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -14,7 +17,7 @@ import (
 // counting is what the numbers of a group have shown about their kind.
 type counting struct {
 	isOfEachServer bool // two servers have had the same number, so they share no counter
-	isOtherKind    bool // a number has stayed or fallen although the state has changed
+	isOtherKind    bool // a number has stayed although the state has changed, or has fallen before the others looked like those of lines
 	steps, jumps   int  // how often a number was the next one of its server, and how often a higher one
 }
 
@@ -23,18 +26,24 @@ func (c *counting) areLineNumbers() bool {
 	return c.isOfEachServer && !c.isOtherKind && c.steps >= c.jumps
 }
 
-// numbered are the latest numbered lines of a server, oldest first.
+// numbered are the latest numbered lines of a server, by their rising numbers.
 type numbered []numberedLine
 
 type numberedLine struct {
 	seq   uint64
-	state uint64 // a hash of its values; 0 for a line that is no state
+	state uint64 // see [line.hashOfValues]; 0 for a line that is no state
+	rest  uint64 // see [line.hashOfRest]; 0 if release 2195d052 has saved the line
 }
 
-const maxNumbered = 64
+// maxNumbered is how far back a copy is recognised. A shipper sends some hundred lines in a batch.
+const maxNumbered = 1 << 10
 
-func (n numbered) find(seq uint64) int {
-	return slices.IndexFunc(n, func(l numberedLine) bool { return l.seq == seq })
+func (n numbered) find(seq uint64) (line numberedLine, isKnown bool) {
+	at, isKnown := slices.BinarySearchFunc(n, seq, func(l numberedLine, seq uint64) int { return cmp.Compare(l.seq, seq) })
+	if !isKnown {
+		return line, false
+	}
+	return n[at], true
 }
 
 func (n numbered) last() uint64 {
@@ -44,63 +53,68 @@ func (n numbered) last() uint64 {
 	return n[len(n)-1].seq
 }
 
-func (n *numbered) add(seq, state uint64) {
-	*n = append((*n)[max(0, len(*n)+1-maxNumbered):], numberedLine{seq, state})
+func (n *numbered) add(line numberedLine) {
+	*n = append((*n)[max(0, len(*n)+1-maxNumbered):], line)
 }
 
-// readSeq gives the action its number. It reports whether the line is repeated or late, so that it must not be read.
-func (r *stateReader) readSeq() (isOld bool) {
-	c, lines := &r.g.counting, &r.s.numbered
+// countAnew begins a new count of the server's lines. A batch that is sent again may still bring lines of the former one.
+func (s *server) countAnew() { s.formerCount, s.numbered = s.numbered, nil }
+
+// readSeq gives the action its number. It reports whether the line is a copy, which must not be read. Every other line is.
+func (r *stateReader) readSeq() (isCopy bool) {
+	c, last := &r.g.counting, r.s.numbered.last()
 	seq, err := strconv.ParseUint(r.text(keySeq), 10, 64)
 	if err != nil || c.isOtherKind {
 		return false
 	}
-	hasSame := func(other *server) bool { return other != r.s && other.numbered.find(seq) >= 0 }
-	c.isOfEachServer = c.isOfEachServer || slices.ContainsFunc(r.g.servers, hasSame)
-	state, flags := r.hashOfValues(), spec.SparseSeq // with that flag, the replay accepts any higher number
+	c.isOfEachServer = c.isOfEachServer || slices.ContainsFunc(r.g.servers, func(other *server) bool {
+		_, hasSame := other.numbered.find(seq)
+		return other != r.s && hasSame
+	})
+	line := numberedLine{seq, r.hashOfValues(), r.hashOfRest()}
+	earlier, isKnown := r.s.numbered.find(seq)
+	isAlike := earlier.state == line.state
+	flags := spec.SparseSeq // with that flag, the replay accepts any number
 	switch {
-	case seq <= 1 && (len(*lines) == 0 || r.restarts): // the count begins, or begins anew
-		*lines = nil
+	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts): // the count begins, or begins anew
+		r.s.countAnew()
 		c.steps++
-	case seq == lines.last()+1:
+	case seq == last+1:
 		c.steps++
-	case seq > lines.last():
+	case seq > last:
 		c.jumps++
-		if c.areLineNumbers() {
-			flags = r.skipLines()
-		}
-	case (*lines)[len(*lines)-1] == numberedLine{seq, state}: // reading the same state again does no harm
+		flags = r.flagsOfJump(line)
+	case seq == last && isAlike && !r.s.restartsNext: // reading the same state again does no harm
 		return false
-	case r.isEarlierLine(seq, state):
-		r.a.Seq = max(seq, 1) // 0 would mean no number
-		return true
-	default: // a new state under an old number
+	case seq == last && !isAlike, !c.areLineNumbers():
 		c.isOtherKind = true
 		return false
+	case isAlike && cmp.Or(earlier.rest, line.rest) == line.rest && !r.restarts: // a restart may really bring back an old state
+		r.a.Seq = max(seq, 1) // 0 would mean no number
+		return true
+	case isAlike, !isKnown && r.numbers[keyTerm] <= r.s.terms.highest: // it may be the line of that number, but nothing proves it
+		r.a.Flags |= spec.Undated
+		return false
+	default: // a new state under an old number: the server has restarted, and the line for that is missing
+		r.s.countAnew()
+		flags |= spec.LinesLost
 	}
-	lines.add(seq, state)
-	r.a.Seq, r.a.Flags = seq, r.a.Flags|flags
+	r.s.numbered.add(line)
+	r.a.Seq, r.a.Flags = max(seq, 1), r.a.Flags|flags
 	return false
 }
 
-// skipLines forgets the last state of a server whose next lines are missing, and returns the flags for the line after them.
-func (r *stateReader) skipLines() spec.ActionFlags {
-	isFirst := r.s.awaitsFirstState()
-	r.s.State = spec.State{}
-	// The state that followed a restart line is among the missing ones. Only its own label makes this one a restart.
-	r.s.restartsNext, r.restarts = false, r.isMarkedAsRestart()
-	if isFirst || r.restarts { // the replay has no earlier number to compare it with
-		return spec.LinesLost | spec.SparseSeq
+// flagsOfJump returns the flags for a line that skips some numbers.
+func (r *stateReader) flagsOfJump(line numberedLine) spec.ActionFlags {
+	switch former, _ := r.s.formerCount.find(line.seq); {
+	case !r.g.counting.areLineNumbers():
+		return spec.SparseSeq
+	case former == line:
+		return spec.SparseSeq | spec.Undated
+	case r.s.numbered.last() == 0, r.restarts: // the replay has no earlier number of this count to compare it with
+		return spec.SparseSeq | spec.LinesLost
 	}
 	return 0 // without SparseSeq, the replay finds the gap by the numbers
-}
-
-// isEarlierLine reports whether a state whose number has passed can be the line of that number.
-func (r *stateReader) isEarlierLine(seq, state uint64) bool {
-	if at := r.s.numbered.find(seq); at >= 0 {
-		return r.s.numbered[at].state == state && r.g.counting.areLineNumbers()
-	}
-	return r.g.counting.areLineNumbers() && r.numbers[keyTerm] <= r.s.terms.highest // an earlier line has no later term
 }
 
 // hashOfValues returns a hash by which a repeated state is recognised. Of the log, only the length of its text counts.
@@ -112,21 +126,28 @@ func (l *line) hashOfValues() uint64 {
 	return hash
 }
 
-// countCall takes the number of a call or a restart, if that counts among the states of its server. It reports whether the
-// line is a restart that has come before.
-func (g *group) countCall(text []byte, s *server, isRestart bool) (isOld bool) {
+// hashOfRest returns a hash of all else that a copy shares with its original. A time under another name may be a shipper's.
+func (l *line) hashOfRest() (hash uint64) {
+	for k := numNumbers; k < numKeys; k++ {
+		if k != keyTime || l.documented.has(k) {
+			hash = hash*1099511628211 + uint64(crc32.ChecksumIEEE(jsonline.Bytes(l.text(k))))
+		}
+	}
+	return hash
+}
+
+// countCall takes the number of a call or a restart, if that counts among the states of its server.
+func (s *server) countCall(text []byte, isRestart bool) {
 	if len(s.numbered) == 0 && !isRestart {
-		return false
+		return
 	}
 	seq, err := strconv.ParseUint(valueOf(text, "seq"), 10, 64)
 	switch {
 	case err != nil: // the line has no number
 	case isRestart && seq <= 1:
-		s.numbered = numbered{{seq: seq}}
+		s.countAnew()
+		fallthrough
 	case seq == s.numbered.last()+1:
-		s.numbered.add(seq, 0)
-	case isRestart && seq <= s.numbered.last():
-		return g.counting.areLineNumbers()
+		s.numbered.add(numberedLine{seq: seq})
 	}
-	return false
 }

@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/adapters/recording"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
@@ -100,14 +101,24 @@ func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
 		return
 	}
 	nearest := 1
-	if d.trace.adapter.Against != "" { // a step that is taken twice is the very fault that many specifications look for
+	switch {
+	case d.trace.adapter.Against != "": // a step that is taken twice is the very fault that many specifications look for
 		nearest = 2
+	case d.trace.resends != nil: // a topic may repeat any batch
+	case f.Doubtful, recording.TimeOf(rec.Data) == 0: // in a file, only equal times suggest a copy
+		return
+	default: // within one tick of a coarse clock, a faulty server may go back and forth between two states
+		nearest = 3
 	}
 	d.repeats.suspectLast(rec.Ref, nearest)
 }
 
-// mayBeResent reports whether the lines come from a topic. A file or a pipe is what its program wrote.
-func (d *Driver) mayBeResent() bool { return d.trace.resends != nil }
+// mayBeResent reports whether the lines come from a topic, or are states, which a shipper may have collected. Any other file or
+// pipe is what its program wrote.
+func (d *Driver) mayBeResent() bool {
+	groups := d.trace.Groups.List
+	return d.trace.resends != nil || len(groups) > 0 && groups[0].OfStates
+}
 
 const noneSentTwice = "no lines were sent twice"
 
