@@ -3,6 +3,8 @@ package survivors
 import (
 	"cmp"
 	"fmt"
+
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // A Conflict is a pair of disks that cannot both come from a cluster that follows Raft.
@@ -45,7 +47,7 @@ func (r *Result) findConflicts() {
 
 // contradiction returns the first contradiction between two logs, or nil.
 func contradiction(a, b *Disk) *Conflict {
-	for _, find := range []func(a, b *Disk) *Conflict{matching, safety, completeness, leftBehind} {
+	for _, find := range []func(a, b *Disk) *Conflict{matching, safety, completeness, leftBehind, safetyOfReplaced} {
 		if c := cmp.Or(find(a, b), find(b, a)); c != nil {
 			return c
 		}
@@ -106,6 +108,23 @@ func safety(a, b *Disk) *Conflict {
 	}
 	return &Conflict{Rule: "I05", Name: "state-machine-safety", A: a, B: b, Index: index, Text: fmt.Sprintf(
 		"%s shows that %s was committed, and %s that %s was", a.Name, a.System.Show(ID{index, x}), b.Name, a.System.Show(ID{index, y}))}
+}
+
+// safetyOfReplaced is [safety] for what a had committed before a snapshot replaced its log. The disks may have agreed ever since.
+func safetyOfReplaced(a, b *Disk) *Conflict {
+	formerB := &Disk{Log: hidden.Replaced(b)}
+	for _, own := range hidden.Replaced(a) {
+		other, isCommitted := formerB.entry(own.Index)
+		if !isCommitted && own.Index <= b.Commit {
+			other, isCommitted = b.entry(own.Index)
+		}
+		if isCommitted && other != own {
+			return &Conflict{Rule: "I05", Name: "state-machine-safety", A: a, B: b, Index: own.Index, Text: fmt.Sprintf(
+				"%s had committed %s before a snapshot replaced its log, and %s has committed another entry there, %s",
+				a.Name, a.System.Show(ID{own.Index, own.Term}), b.Name, a.System.Show(ID{other.Index, other.Term}))}
+		}
+	}
+	return nil
 }
 
 // completeness checks Leader Completeness: the leader of a later term has every committed entry. The

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"sort"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/states"
 )
 
@@ -141,7 +142,11 @@ type Disk struct {
 
 	someVoter bool  // it has no member id, but the logs show that its member is one of the voters
 	whole     *Disk // the disk of which this is what can be salvaged; usually nil
+
+	replacedLog
 }
+
+type replacedLog = hidden.ReplacedLog[Entry]
 
 // A Salvage is a way to make a new cluster from the sound part of a disk.
 type Salvage struct {

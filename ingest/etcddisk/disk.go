@@ -52,6 +52,8 @@ type reader struct {
 	old     bool   // the segment lies before the newest snapshot
 	crc     uint32 // the running checksum, carried from segment to segment
 
+	earlierCommit uint64 // the commit index before that of state
+
 	progress func(read, total int64) // may be nil
 }
 

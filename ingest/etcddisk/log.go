@@ -9,9 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"sort"
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/survivors"
 )
@@ -138,7 +140,7 @@ func (r *reader) record(rec record) bool {
 		s, ok := parseState(rec.data)
 		ok = ok && s.term >= r.state.term && s.term < maxTerm
 		if ok {
-			r.state = s
+			r.setState(s)
 		}
 		return ok
 	case typeSnapshot:
@@ -150,6 +152,13 @@ func (r *reader) record(rec record) bool {
 		return ok
 	}
 	return rec.kind == typeCRC
+}
+
+func (r *reader) setState(s hardState) {
+	if s.commit != r.state.commit {
+		r.earlierCommit = r.state.commit
+	}
+	r.state = s
 }
 
 // metadata reads the ids of the member and its cluster, which every segment repeats.
@@ -217,7 +226,17 @@ func (r *reader) snapshot(p point) {
 	first := d.First()
 	overwrites := first > 0 && p.Index >= first && (p.Index-first >= uint64(len(d.Log)) || d.Log[p.Index-first].Term != p.Term)
 	if overwrites && !r.damaged {
+		hidden.AddReplaced(d, r.committedBefore(p))
 		r.dropLog()
 	}
 	d.Snapshot = p.ID
+}
+
+// committedBefore returns the entries that were committed when a leader's snapshot arrived. The snapshot commits none of the others.
+func (r *reader) committedBefore(snapshot point) []survivors.Entry {
+	commit, log := r.state.commit, r.disk.Log
+	if commit >= snapshot.Index { // older releases write the state that comes with a snapshot first
+		commit = r.earlierCommit
+	}
+	return log[:sort.Search(len(log), func(i int) bool { return log[i].Index > commit })]
 }

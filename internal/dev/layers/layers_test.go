@@ -62,6 +62,7 @@ var may = map[string][]string{
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
 	"lists":       {},
+	"hidden":      {},                            // internal/hidden
 	"prose":       {},                            // internal/prose
 	"systems":     {"spec"},                      // internal/systems
 	"advice":      {"systems", "spec", "assume"}, // internal/advice
@@ -108,7 +109,7 @@ var may = map[string][]string{
 }
 
 // forAll are the rooms that every other one may import.
-var forAll = []string{"prose", "lists", "conventions", "ruletopic", "census"}
+var forAll = []string{"prose", "lists", "hidden", "conventions", "ruletopic", "census"}
 
 // standardOnly are the rooms that import nothing but the standard library and
 // what may says.

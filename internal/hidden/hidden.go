@@ -1,0 +1,44 @@
+// Package hidden has fields of public types that our packages share, and that users must not come to depend on. A type embeds such a
+// field under an unexported alias, so only the functions here reach it.
+package hidden
+
+// LossMark says that a breach proves a loss of data, for rules of which only some breaches do.
+type LossMark struct{ provesLoss bool }
+
+func (m *LossMark) mark() *LossMark { return m }
+
+type breach interface{ mark() *LossMark }
+
+// SetProvesLoss sets the [LossMark] of a breach.
+func SetProvesLoss(b breach, proves bool) { b.mark().provesLoss = proves }
+
+// ProvesLoss returns the [LossMark] of a breach.
+func ProvesLoss(b breach) bool { return b.mark().provesLoss }
+
+// ReplacedLog has the entries that a disk had committed before a leader's snapshot replaced its log. They are in order, with gaps.
+type ReplacedLog[Entry any] struct{ entries []Entry }
+
+func (l *ReplacedLog[Entry]) log() *ReplacedLog[Entry] { return l }
+
+type disk[Entry any] interface{ log() *ReplacedLog[Entry] }
+
+// AddReplaced appends to the [ReplacedLog] of a disk.
+func AddReplaced[Entry any](d disk[Entry], entries []Entry) {
+	d.log().entries = append(d.log().entries, entries...)
+}
+
+// Replaced returns the [ReplacedLog] of a disk.
+func Replaced[Entry any](d disk[Entry]) []Entry { return d.log().entries }
+
+// NewDiskMark says that the winner of an election has come back with a new log directory.
+type NewDiskMark struct{ hasNewDisk bool }
+
+func (m *NewDiskMark) newDisk() *NewDiskMark { return m }
+
+type election interface{ newDisk() *NewDiskMark }
+
+// SetNewDisk sets the [NewDiskMark] of an election.
+func SetNewDisk(e election, isNew bool) { e.newDisk().hasNewDisk = isNew }
+
+// HasNewDisk returns the [NewDiskMark] of an election.
+func HasNewDisk(e election) bool { return e.newDisk().hasNewDisk }
