@@ -82,7 +82,7 @@ func Conclude(r *report.Report, parts ...Part) {
 	r.Findings, r.Assumed, r.Left, r.Lines, r.Incomplete = nil, nil, nil, report.Lines{}, ""
 	s.Violations, s.Open, s.Alarms, s.Coverage, s.Aspects = 0, 0, 0, nil, nil
 	var judged []judge.Part
-	for _, p := range parts {
+	for _, p := range slices.Concat(parts, idleModule(s)) {
 		judged = append(judged, p.weigh())
 		p.enter(r)
 	}
@@ -93,6 +93,16 @@ func Conclude(r *report.Report, parts ...Part) {
 	}
 	s.Verdict = replay.Verdict(judge.Judge(judged...))
 	markSummary(s, r.Findings)
+}
+
+// idleModule returns an omission if the module that the user has asked for has seen no step. No other evidence makes up for that.
+func idleModule(s *replay.Summary) []Part {
+	if s.Module == nil || s.Actions+s.Module.Allowed > 0 {
+		return nil
+	}
+	var idle Part
+	idle.Left.Add(assume.Undecided, "nothing was checked against "+s.Module.Name)
+	return []Part{idle}
 }
 
 // Reopen makes all violations of a concluded report inconclusive, because they rest on a further guess.
