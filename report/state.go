@@ -6,6 +6,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -107,7 +108,7 @@ func (r *Report) fate() fate {
 		return dataLost
 	case breaks("I09"), had((*story.Incident).Diverges):
 		return dataDiffers
-	case slices.ContainsFunc(r.Findings, (*Finding).provesLostWrite):
+	case slices.ContainsFunc(r.Findings, (*Finding).provesLoss), r.hasLostCommit():
 		return dataLost
 	case had((*story.Incident).Endangers), r.isSuspected() && len(r.victims()) > 1, slices.ContainsFunc(r.Findings, r.endangersData):
 		return dataAtRisk
@@ -155,15 +156,19 @@ func (r *Report) endangersData(f *Finding) bool {
 	return (f.class() == violation || f.class() == inconclusive) && !isHarmless
 }
 
-// provesLostWrite reports whether a history shows an acknowledged write that no later read has.
-func (f *Finding) provesLostWrite() bool {
-	return f.class() == violation && f.evidenceKind() == inHistory && strings.HasPrefix(f.Message, "lost write")
-}
+// provesLoss reports whether a finding is a violation that its rule has marked as a loss, such as a lost write in a history.
+func (f *Finding) provesLoss() bool { return f.class() == violation && hidden.ProvesLoss(f) }
 
 // hasLostMetadata reports whether a violation proves that Kafka's controllers have lost committed records.
 func (r *Report) hasLostMetadata() bool {
-	return slices.ContainsFunc(r.Findings, func(f *Finding) bool {
-		return f.class() == violation && strings.HasPrefix(f.Message, "committed metadata is lost")
+	return slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.provesLoss() && f.evidenceKind() != inHistory })
+}
+
+// hasLostCommit reports whether the logs of a real cluster show a leader without a committed entry. A trace of actions has no times,
+// and no data that anybody would miss.
+func (r *Report) hasLostCommit() bool {
+	return r.Story.First.Known() && slices.ContainsFunc(r.Findings, func(f *Finding) bool {
+		return f.class() == violation && f.Rule.ID == "I04" && f.evidenceKind() == inLog
 	})
 }
 

@@ -7,7 +7,7 @@ type FactKind uint8
 
 // What can become a fact.
 const (
-	// Elected: Server leads Term. If Known, Tip is its log when it won. Otherwise Index, unless 0, is the first index after that log.
+	// Elected: Server leads Term. If Known, Tip is its log when it won. Index, unless 0, is the first index after that log.
 	Elected FactKind = iota
 
 	Voted      // Server's vote in Term went to Peer, and cannot be taken back

@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/hidden"
+
 // This file defines a broken rule, with everything that a report needs to explain it.
 
 // Ref is the position of a line of a trace: compact, ordered within one source,
@@ -41,7 +43,11 @@ type Breach struct {
 
 	// LinesMissing: a message arrived without a send, and the line of the send could have been lost unnoticed.
 	LinesMissing bool
+
+	lossMark
 }
+
+type lossMark = hidden.LossMark
 
 // Doubt marks a breach as uncertain, so that it is reported as inconclusive. The alternative is what may have happened in
 // place of a fault. If it is empty, nothing else explains the breach, and it stays as it is.

@@ -47,7 +47,8 @@ type life struct {
 	// retired are the members that were removed for good. They need not keep their data.
 	retired Set
 
-	renewal renewal // see group_restored.go
+	renewal  renewal // see group_restored.go
+	forcedIn uint64  // the highest term when an operator forced a new cluster; 0 if nobody has
 
 	// A member that the others have tried in vain to reach may start for the first time long after them. It has no data
 	// either, but that is no sign of a new group.
@@ -63,6 +64,7 @@ type life struct {
 //
 // It errs towards a new group: that can only hide a fault, never invent one.
 func (gs *Groups) Follow(a *Action) {
+	gs.followForcing(a)
 	if a.Note.Kind == CannotReach && a.Server != Nil && int(a.Group) < len(gs.List) {
 		gs.List[a.Group].newest().life.awaited.Add(a.Note.Peer)
 	}

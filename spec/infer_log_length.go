@@ -16,16 +16,20 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 //   - shownCommit, the last commit that [Machine.checkAndRecordCommit] has recorded. This file does not record it again.
 //   - commitFromVotes, the highest commit index that came with a vote. Up to there, a commit may be from a later term than the server's.
 
-// recallCommit restores the lower bound of the commit index of s, if the line goes below it and no unseen restart can explain that.
-func (m *Machine) recallCommit(s *server, a *Action) {
+// expireHighestCommit forgets the highest commit index of s after lost lines, and makes it the former one at a restart.
+func (m *Machine) expireHighestCommit(s *server, a *Action) {
 	if m.gaps > 0 || a.Flags&OwnLinesLost != 0 {
 		s.highestCommit, s.formerCommit = Bound{}, Bound{}
 	}
 	if a.Kind == Restart || a.Flags&Restarted != 0 {
 		s.formerCommit.raise(s.highestCommit.N, s.highestCommit.By)
 		s.highestCommit = Bound{}
-		return
 	}
+}
+
+// recallCommit restores the lower bound of the commit index of s, if the line goes below it and no unseen restart can explain that.
+func (m *Machine) recallCommit(s *server, a *Action) {
+	m.expireHighestCommit(s, a)
 	highest := s.highestCommit
 	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
@@ -142,17 +146,17 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 	case e != nil:
 		return e.Term == term
 	}
-	// For another term, all lines of all servers about its election would have to be missing.
+	// For another term, all lines of all servers about its election would have to be missing. In a production log they may be.
 	isInOrder := !m.Group.Apart || m.reading == NothingMissing
 	isLastTerm := m.highestTerm == term && m.gaps == 0 && isInOrder
-	return a.Kind == AdvanceCommitIndex && isLastTerm
+	return a.Kind == AdvanceCommitIndex && isLastTerm && m.isOwnTrace()
 }
 
 // followsLastLeader reports whether s has shown the last term that has begun, and that term has a leader. Unless the lines of a
 // later election are missing, whatever s commits was committed in that term or earlier.
 func (m *Machine) followsLastLeader(s *server) bool {
 	isInOrder := !m.Group.Apart && !m.Group.Conventions.Denies(conventions.InOrder)
-	seesElections := isInOrder && m.reading == NothingMissing && m.gaps == 0
+	seesElections := m.isOwnTrace() && isInOrder && m.reading == NothingMissing && m.gaps == 0
 	return seesElections && s.term.Lo.N == m.highestTerm && m.leaderOf(m.highestTerm) != Nil
 }
 
@@ -164,7 +168,9 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 	}
 	isRecorded := s.shownCommit.index == at.Index && s.shownCommit.term == term
 	mayBeOfLaterTerm := at.Index <= s.commitFromVotes
-	isNews := at.hasKnownTerm() || at.Index >= m.MaxCommit // an index without its entry is recorded only if none is higher
+	isNews := at.hasKnownTerm() ||
+		at.Index >= m.MaxCommit || // an index without its entry mostly repeats a higher one
+		a.Kind == Restart // but a server that was away may be the only witness of its term
 	if isNews && !isRecorded && !mayBeOfLaterTerm {
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: term, Tip: at, Index: at.Index, Known: at.hasKnownTerm()})
 	}

@@ -1,6 +1,11 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+)
 
 // This file infers the log of a new leader from the start of its election, since many traces show it only there or in the request
 // for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has
@@ -31,8 +36,11 @@ func (m *Machine) noteCandidacy(s *server, a *Action) {
 }
 
 // believesVoters reports whether a candidate's log may be taken from the line of a voter. Outside the native format, the keys on such
-// a line may describe the voter's own log. They prove no violation, so a [Reading] that allows for missing lines ignores them.
-func (m *Machine) believesVoters() bool { return m.Group.Recorded || m.reading == NothingMissing }
+// a line may describe the voter's own log. They prove no violation, so a [Reading] that allows for missing lines ignores them. So does
+// a production log, in which they would only raise doubts.
+func (m *Machine) believesVoters() bool {
+	return m.Group.Recorded || m.impliesMessages() && m.reading == NothingMissing
+}
 
 // noteLogInRequest takes the log of a candidate from a message of its election, unless that is known already.
 func (m *Machine) noteLogInRequest(candidate *server, msg *Message) {
@@ -68,4 +76,20 @@ func (m *Machine) restoreCandidateLog(s *server) {
 	fact := leaderWithLength(s.id, campaign.term, campaign.lastIndex)
 	fact.Earlier, fact.Peer = campaign.by.Ref, campaign.by.server()
 	m.AddFact(fact)
+}
+
+// joinElectedFacts makes one fact of all that the current line says about the log with which s leads, so that one fault is one finding.
+func (m *Machine) joinElectedFacts(s *server) {
+	var first *Fact
+	for i := 0; i < len(m.Facts); i++ {
+		switch f := &m.Facts[i]; {
+		case f.Kind != Elected, f.Server != s.id, !s.term.is(f.Term):
+		case first == nil:
+			first = f
+		default:
+			first.Known, first.Tip, first.Index = first.Known || f.Known, cmp.Or(first.Tip, f.Tip), cmp.Or(first.Index, f.Index)
+			m.Facts = slices.Delete(m.Facts, i, i+1)
+			i--
+		}
+	}
 }

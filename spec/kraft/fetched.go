@@ -1,6 +1,7 @@
 package kraft
 
 import (
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -99,6 +100,7 @@ func (m *Machine) settleRewind(n *node) {
 	m.check(OneQuorum, spec.Fails)
 	b := m.breach(OneQuorum, n)
 	b.Message = "committed metadata is lost: the leader's log does not continue the one that was fetched before"
+	hidden.SetProvesLoss(b, true)
 	if len(gone) > 0 {
 		b.Message += ", and lacks " + describeTopics(gone)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
@@ -96,6 +97,7 @@ func (l *loss) explain(b *spec.Breach) {
 		offsets = "at least " + offsets
 	}
 	b.Message = sprintf("committed metadata is lost: %s became leader of epoch %d without %s", leader, e.epoch, offsets)
+	hidden.SetProvesLoss(b, true)
 	committed, later := l.changes()
 	if len(committed) > 0 {
 		b.Message += ", which held " + metadata.Describe(committed)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
@@ -189,12 +190,14 @@ func (m *Machine) logHoldsTopics(n *node) {
 	}
 	b := m.breach(TopicKept, n)
 	b.Message = sprintf("committed metadata is lost: the log of %s is whole from offset 0, and neither creates nor deletes %s", m.logName(n.id), describeTopics(lost))
+	hidden.SetProvesLoss(b, true)
 	b.Help = "no disk that was given still has the lost records. Copy the brokers' directories of these topics before anything restarts, also those that end in -stray. " + causesOfLoss
 	if holders := lost[0].holders.Members(); len(holders) > 0 {
 		b.Help = copyFirst + sprintf("The lost records are still on the disk of %s. ", m.logName(holders[0])) + causesOfLoss
 		if n.disk.contradicted {
 			b.Message = sprintf("the quorum of %s lacks %s, which that of %s has committed", m.logName(n.id), describeTopics(lost), m.logName(holders[0]))
 			b.Help = splitBrain + m.foundingOf(n, m.node(holders[0])) + copyEachNode
+			hidden.SetProvesLoss(b, false) // the other quorum still has them
 		}
 	} else if broker := &m.node(lost[0].proof.server).disk; !broker.known || !m.hasMajorityOfDisks(n) {
 		b.Doubt("this log is older than the directory")

@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/linear"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/jepsen"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -173,6 +174,7 @@ func (out *outcome) addProof(obj *object) {
 		t.key = " of key " + show(obj.key)
 	}
 	f.Message, f.Pos = t.message(), out.position(culprit.end)
+	hidden.SetProvesLoss(f, proof.Anomaly == linear.LostWrite)
 	f.Help = out.test.meanwhile(out.ops[proof.Ops[0].Source], culprit, out.options.Story)
 	if node, stated := out.test.node(culprit); stated && proof.Missed != nil && f.Help == node+" answered" {
 		f.Help += " from an outdated state. It may have lost entries, or have answered as a deposed leader, or as a new one that had not yet " +

@@ -129,6 +129,9 @@ var Steps = []freeze.Step{
 
 	// The fields of the machine and the replay are named by what they hold.
 	{Do: renameFields},
+
+	// A breach says by a value that it proves a loss.
+	{Type: "spec.Breach", Do: markLoss},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
