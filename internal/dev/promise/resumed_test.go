@@ -52,6 +52,9 @@ func TestResumedWatchers(t *testing.T) {
 func resume(t *testing.T, program, dir string, logs []string) (report string) {
 	lines := 0
 	for _, log := range logs {
+		if strings.HasPrefix(log, "--") { // a flag
+			continue
+		}
 		text, err := os.ReadFile(filepath.Join(dir, log))
 		require.NoError(t, err)
 		rest, _ := os.ReadFile(filepath.Join(dir, "rest", log)) // not every log grows
