@@ -47,6 +47,8 @@ public final class Hook {
         if (!new JsonArray().equals(header.get("voters"))) {
             new FileOutputStream(path).close();
             file.write((header + "\n").getBytes(StandardCharsets.UTF_8));
+        } else if (isTorn(path)) {
+            file.write('\n');
         }
     }
 
@@ -101,6 +103,15 @@ public final class Hook {
 
     public void applied(Object server, long index, Object command) {
         write(object("server", server, "applied", object("index", index, "entry", command)));
+    }
+
+    /** Reports whether a process was killed while it wrote the last line. */
+    private static boolean isTorn(String path) throws IOException {
+        if (new File(path).length() == 0) return false;
+        try (var file = new RandomAccessFile(path, "r")) {
+            file.seek(file.length() - 1);
+            return file.read() != '\n';
+        }
     }
 
     private static <T> JsonSerializer<T> as(Function<T, Object> convert) {

@@ -38,9 +38,10 @@ func NewHook(path string, voters ...any) *Hook {
 	if len(voters) > 0 {
 		return NewHookWithHeader(path, map[string]any{"voters": voters})
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
 	h.must(err)
 	h.file = file
+	h.endTornLine()
 	return h
 }
 
@@ -125,6 +126,17 @@ func (h *Hook) Applied(server, index, command any) {
 }
 
 // The helpers are methods, so that they take no name from your package.
+
+// endTornLine begins a new line, if a process was killed while it wrote the last one.
+func (h *Hook) endTornLine() {
+	info, err := h.file.Stat()
+	h.must(err)
+	last := make([]byte, 1)
+	if n, _ := h.file.ReadAt(last, info.Size()-1); n == 1 && last[0] != '\n' {
+		_, err = h.file.WriteString("\n")
+		h.must(err)
+	}
+}
 
 func (h *Hook) roleName(role any) any {
 	if named, ok := role.(fmt.Stringer); ok {

@@ -60,6 +60,15 @@ def message(sender: object, to: object, body: object, name: str = "") -> dict[st
     return {"from": sender, "to": to, "call": name or type(body).__name__, "request": plain(body)}
 
 
+def is_torn(path: "str | os.PathLike[str]") -> bool:
+    """Reports whether a process was killed while it wrote the last line."""
+    if not os.path.isfile(path) or os.path.getsize(path) == 0:
+        return False
+    with open(path, "rb") as file:
+        file.seek(-1, os.SEEK_END)
+        return file.read(1) != b"\n"
+
+
 class Hook:
     def __init__(self, path: "str | os.PathLike[str]", voters: Iterable[object] = (), **header: object) -> None:
         """Begins a trace, whose header may have further keys, such as profile. Without voters, it adds to one that another process has begun."""
@@ -69,6 +78,8 @@ class Hook:
         self.last: dict[object, object] = {}  # the last state of each server
         if voters:
             self.write({"tracecheck": 1, "voters": voters, "wholeRun": True, **header})
+        elif is_torn(path):
+            os.write(self.file, b"\n")
 
     @classmethod
     def for_server(cls, folder: "str | os.PathLike[str]", server: object, voters: Iterable[object], **header: object) -> "Hook":

@@ -10,8 +10,9 @@
 // Record nothing of an instance that the test has killed. See tracecheck help recorders.
 use serde::Serialize;
 use serde_json::{json, Value};
+use std::io::{Read, Seek, SeekFrom, Write};
 use std::time::UNIX_EPOCH;
-use std::{any::type_name_of_val, collections::HashMap, fs::File, io::Write, path::Path, sync::Mutex};
+use std::{any::type_name_of_val, collections::HashMap, fs::File, path::Path, sync::Mutex};
 
 pub struct Hook {
     file: Mutex<File>,                   // the lock keeps the lines in the order of their times
@@ -63,7 +64,11 @@ impl Hook {
             header["wholeRun"] = json!(header["wholeRun"] != false);
             std::fs::write(&path, format!("{{\"tracecheck\":1,{}\n", &header.to_string()[1..])).expect("the trace cannot be begun");
         }
-        let file = File::options().create(true).append(true).open(path).expect("the trace cannot be opened");
+        let mut file = File::options().create(true).read(true).append(true).open(path).expect("the trace cannot be opened");
+        let mut last = [0];
+        if file.seek(SeekFrom::End(-1)).is_ok() && file.read_exact(&mut last).is_ok() && last != *b"\n" {
+            file.write_all(b"\n").expect("the trace cannot be written"); // a process was killed while it wrote the last line
+        }
         Hook { file: Mutex::new(file), last: Mutex::default() }
     }
 

@@ -9,7 +9,7 @@
 // Write the state after every step, before the next await and before the step's messages can arrive. Never write it on a timer.
 // Record nothing of an instance that the test has killed. See tracecheck help recorders.
 import { Buffer } from "node:buffer";
-import { appendFileSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, closeSync, mkdirSync, openSync, readSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 
@@ -36,6 +36,17 @@ function message(from: Server, to: Server, call: string, body: object): object {
   return { from, to, call, request: JSON.parse(json(body)) as unknown };
 }
 
+/** Reports whether a process was killed while it wrote the last line. */
+function isTorn(path: string): boolean {
+  const size = statSync(path, { throwIfNoEntry: false })?.size;
+  if (!size) return false;
+  const file = openSync(path, "r");
+  const last = new Uint8Array(1);
+  readSync(file, last, 0, 1, size - 1);
+  closeSync(file);
+  return last[0] !== "\n".charCodeAt(0);
+}
+
 export class Hook {
   private readonly path: string;
   private readonly last = new Map<Server, string>(); // the last state of each server
@@ -45,6 +56,7 @@ export class Hook {
     this.path = path;
     const list = Array.from(voters);
     if (list.length > 0) writeFileSync(path, json({ tracecheck: 1, voters: list, wholeRun: true, ...header }) + "\n");
+    else if (isTorn(path)) appendFileSync(path, "\n");
   }
 
   /** Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock. */

@@ -43,6 +43,7 @@ func (p project) run(t testing.TB, entries int) (dir string) {
 	dir = t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", p.name))))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, p.hook), []byte(read(t, filepath.Base(p.hook))), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "torn.ndjson"), []byte(`{"ser`), 0o644))
 	test := exec.Command("sh", "-c", p.command)
 	test.Dir, test.Env = dir, append(os.Environ(), "ENTRIES="+strconv.Itoa(entries))
 	out, err := test.CombinedOutput()
@@ -50,11 +51,12 @@ func (p project) run(t testing.TB, entries int) (dir string) {
 	return dir
 }
 
-// TestHooksInProjects runs each project. It requires that a role without a name fails, and writes four traces:
+// TestHooksInProjects runs each project. It requires that a role without a name fails, and writes five traces:
 //
 //   - In faults.ndjson, server b votes twice in term 1, which its calls show, and forgets that term, which its states show.
 //   - values.ndjson is made from the language's enums and collections, and must equal the one in testdata.
 //   - So must the file in the folder process, whose server has started twice with the same arguments.
+//   - torn.ndjson ended within a line, so its restart must begin a new one.
 //   - long.ndjson is a legal synthetic run of states, calls and applied entries.
 func TestHooksInProjects(t *testing.T) {
 	for _, project := range projects {
@@ -65,6 +67,7 @@ func TestHooksInProjects(t *testing.T) {
 			assert.ErrorContains(t, faults, "violation V01")
 			assert.JSONEq(t, asList(read(t, "testdata/values.ndjson")), asList(read(t, filepath.Join(dir, "values.ndjson"))))
 			assert.JSONEq(t, asList(read(t, "testdata/process.ndjson")), asList(read(t, filepath.Join(dir, "process", "a_1.ndjson"))))
+			assert.Regexp(t, `^{"ser\n{.*"restart".*}\n$`, read(t, filepath.Join(dir, "torn.ndjson")))
 			assert.NoError(t, check(t, filepath.Join(dir, "long.ndjson")))
 		})
 	}

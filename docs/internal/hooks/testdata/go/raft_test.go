@@ -61,6 +61,7 @@ func TestValues(t *testing.T) {
 }
 
 func TestProcess(t *testing.T) {
+	NewServerHook(".", "torn", []string{"torn"})
 	NewServerHook("process", "a:1", []string{"a:1", "b"}).NamedCall("a:1", "b", "PreVote", object{"term": 1})(nil)
 	NewServerHook("process", "a:1", []string{"a:1", "b"}).NamedSend("a:1", "b", "PreVote", object{"term": 1})
 }

@@ -54,6 +54,7 @@ class RaftTest(unittest.TestCase):
             hook.state("a", role=2)
 
     def test_process(self) -> None:
+        Hook.for_server(".", "torn", ["torn"])
         Hook.for_server("process", "a:1", ["a:1", "b"]).call("a:1", "b", {"term": 1}, "PreVote")(None)
         Hook.for_server("process", "a:1", ["a:1", "b"]).send("a:1", "b", {"term": 1}, "PreVote")
 

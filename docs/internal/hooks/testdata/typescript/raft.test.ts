@@ -28,6 +28,7 @@ test("values", () => {
 });
 
 test("process", () => {
+  Hook.forServer(".", "torn", ["torn"]);
   Hook.forServer("process", "a:1", ["a:1", "b"]).call("a:1", "b", "PreVote", { term: 1 })(null);
   Hook.forServer("process", "a:1", ["a:1", "b"]).send("a:1", "b", "PreVote", { term: 1 });
 });

@@ -60,6 +60,7 @@ mod tests {
 
     #[test]
     fn process() {
+        Hook::for_server(".", "torn", json!({"voters": ["torn"]}));
         let start = || Hook::for_server("process", "a:1", json!({"voters": ["a:1", "b"]}));
         let ask = crate::hook::named_message("a:1", "b", "PreVote", &json!({"term": 1}));
         start().returned(ask.clone(), None::<()>);

@@ -43,6 +43,7 @@ public class RaftTest {
     @Test
     public void process() throws Exception {
         var header = Map.of("voters", List.of("a:1", "b"));
+        Hook.forServer(".", "torn", header);
         Hook.forServer("process", "a:1", header).call("a:1", "b", "PreVote", Map.of("term", 1)).accept(null);
         Hook.forServer("process", "a:1", header).send("a:1", "b", "PreVote", Map.of("term", 1));
     }
