@@ -52,9 +52,9 @@ type kind struct {
 
 // kinds are tried in this order.
 var kinds = []*kind{
-	&goTest, &paged, &cri, &templates, &records, &stringList, &bulleted, &tai64n, &numbered, &headings,
+	&goTest, &paged, &cri, &templates, &records, &stringList, &bulleted, &tai64n, &numbered, &headings, &loneHeader,
 	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled, &suffixed,
-	&oneHostBehind,
+	&oneHostBehind, &testRunner,
 }
 
 // kindsOfOthers are those for a text that is no log. [inFront] stands for the prefixes that only a log's own time gives away.
