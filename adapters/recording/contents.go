@@ -22,8 +22,11 @@ type contents struct {
 	command string     // as JSON; empty if there is none
 	hash    uint64     // of the command
 	unread  uint64     // a hash of the other keys and their values; 0 if they are all empty
+	fields  fields     // the same keys, as far as copies must agree in them
 	text    string     // the whole entry, if that says more than its command
 	kind    gjson.Type // of the command; False stands for both truth values
+
+	committedIn uint64 // of an entry without a term: the term of the first state that has committed it
 
 	isUncompared bool // the machine has not got its hash
 	hasOnlyKind  bool // only kind is set, since it comes from a checkpoint of release 90093004
@@ -49,6 +52,7 @@ func (c *contents) String() string {
 type firstCopy struct {
 	index, term uint64
 	contents
+	ofFollower fields // of the first copy on a server that has not led since
 }
 
 // Limits of memory: for how many of the latest entries the first copy is kept, and how many bytes of its text.
@@ -57,21 +61,26 @@ const (
 	maxText   = 512
 )
 
-// findOrAddCopy returns the first copy of an entry. If none is known, it remembers this one and returns nil. It may clear e.HasHash.
-func (g *group) findOrAddCopy(e *spec.Entry, c *contents) *contents {
-	for uint64(len(g.copies)) <= e.Index%maxCopies {
+// placeOfCopy returns where the first copy of an entry is kept. Another entry may be there.
+func (g *group) placeOfCopy(index uint64) *firstCopy {
+	for uint64(len(g.copies)) <= index%maxCopies {
 		g.copies = append(g.copies, firstCopy{})
 	}
-	known := &g.copies[e.Index%maxCopies]
+	return &g.copies[index%maxCopies]
+}
+
+// findOrAddCopy returns the first copy of an entry. If none is known, it remembers this one and returns nil. It may clear e.HasHash.
+func (g *group) findOrAddCopy(e *spec.Entry, c *contents) *firstCopy {
+	known := g.placeOfCopy(e.Index)
 	if known.index == e.Index && known.term == e.Term {
-		return &known.contents
+		return known
 	}
 	if known.index >= e.Index && g.hasUnknownContents { // its first copy may be forgotten, and of another form
 		e.HasHash = false
 	}
 	if known.index <= e.Index { // an old entry must not evict a newer one
 		kept := func(text string) string { return strings.Clone(text[:min(len(text), maxText)]) }
-		*known = firstCopy{e.Index, e.Term, *c}
+		*known = firstCopy{index: e.Index, term: e.Term, contents: *c}
 		known.isUncompared = !e.HasHash
 		known.command, known.text = kept(c.command), kept(c.text)
 	}
@@ -88,10 +97,22 @@ func (r *stateReader) compareCopy(e *spec.Entry, c *contents) {
 		e.HasHash = e.HasHash && first.kind == c.kind
 		return
 	}
-	if first.unread != c.unread {
-		r.askAboutCopies(e, first, c, `put all that must be equal under "command", and begin the name of any other key with "_"`)
+	isOfLeader := r.s.ledTerm >= e.Term
+	if !isOfLeader && !first.ofFollower.isKnown {
+		first.ofFollower = c.fields
+	}
+	const advice = `put all that must be equal under "command", and begin the name of any other key with "_"`
+	switch {
+	case first.agreesWith(c, isOfLeader):
+	case first.unread == c.unread:
+		r.ask(advice, fmt.Sprintf("entry %d@%d has other fields here than on a follower; %s", r.programIndex(e.Index), e.Term, advice))
+	default:
+		r.askAboutCopies(e, first, c, advice)
 	}
 	if first.hash == c.hash {
+		if first.fields.isOtherVariant(&c.fields) {
+			r.askAboutCopies(e, first, c, "they are different commands, unless an empty object means nothing")
+		}
 		e.HasHash = e.HasHash && !first.isUncompared
 		return
 	}
@@ -125,14 +146,30 @@ func (r *stateReader) compareCommitted() {
 		if e.Term != 0 { // compareCopy has seen it
 			continue
 		}
-		if first := r.g.findOrAddCopy(&e, &contents{unread: e.Hash}); first != nil && first.unread != e.Hash {
-			r.ask("copies", fmt.Sprintf("two committed copies of entry %d differ, and their terms could not be read; expected %s",
-				r.programIndex(e.Index), wantedEntry))
+		if first := r.g.findOrAddCopy(&e, &contents{unread: e.Hash, committedIn: r.a.After.CurrentTerm}); first != nil && first.unread != e.Hash {
+			r.askAboutCommitted(&e)
 		}
 	}
 }
 
-func (r *stateReader) askAboutCopies(e *spec.Entry, first, c *contents, advice string) {
+// replacesCommitted reports whether an entry without a term takes the place of a committed one. Only a leader from before the
+// commit may still cause that, on a server that does not know of it.
+func (r *stateReader) replacesCommitted(e *spec.Entry) bool {
+	old := r.s.log.at(e.Index)
+	if old.Index == 0 || old.Term != 0 || old.Hash == e.Hash {
+		return false
+	}
+	first := r.g.placeOfCopy(e.Index)
+	wasCommitted := first.index == e.Index && first.unread == old.Hash && first.committedIn <= r.a.After.CurrentTerm
+	return wasCommitted || e.Index <= r.s.CommitIndex
+}
+
+func (r *stateReader) askAboutCommitted(e *spec.Entry) {
+	r.ask("copies", fmt.Sprintf("entry %d differs from its committed copy, and their terms could not be read; expected %s",
+		r.programIndex(e.Index), wantedEntry))
+}
+
+func (r *stateReader) askAboutCopies(e *spec.Entry, first *firstCopy, c *contents, advice string) {
 	one, other := excerpts(first.String(), c.String())
 	r.ask(advice, fmt.Sprintf("entry %d@%d has %s here, and %s in an earlier state; %s", r.programIndex(e.Index), e.Term, other, one, advice))
 }

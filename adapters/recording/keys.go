@@ -90,6 +90,7 @@ func (all keys) has(k key) bool { return all&k.bit() != 0 }
 const (
 	// ofEveryState are the basic keys, apart from the vote, which a serialiser may leave out, and the log, which has several forms.
 	ofEveryState keys = 1<<keyServer | 1<<keyRole | 1<<keyTerm | 1<<keyCommit
+	ofBasicState      = ofEveryState | 1<<keyVote | 1<<keyLog
 
 	ofDisk keys = 1<<keyStoredTerm | 1<<keyStoredVote | 1<<keyStoredIndex | 1<<keyStoredLastTerm
 	ofLog  keys = 1<<keyLog | 1<<keyLastIndex | 1<<keyLength
@@ -110,12 +111,13 @@ const (
 
 // meaning is what a name says, whatever its line and its value.
 type meaning struct {
-	path      string
-	key       key
-	rank      rank // 0 if it stands for no key
-	resembles keys // the keys from which the name differs in one letter
-	mayLabel  bool // its value may name an event
-	mayNest   bool // documented paths go on in its object
+	path       string
+	key        key
+	rank       rank // 0 if it stands for no key
+	resembles  keys // the keys from which the name differs in one letter
+	mayReplace keys // those that it resembles less, as "lgo" and "comitIndx" do. That counts only in their place
+	mayLabel   bool // its value may name an event
+	mayNest    bool // documented paths go on in its object
 }
 
 // meanings caches each meaning by its path, since a line with a new layout looks up all its keys.
@@ -159,6 +161,8 @@ func newMeaning(path string) *meaning {
 			m.key, m.rank = k, otherSpelling+rank(slices.Index(word.others, inTable))
 		case isTypo(simple, simplePaths[k][0]):
 			m.resembles |= k.bit()
+		case inTable == names.NoKey && isLooseTypo(simple, simplePaths[k][0]):
+			m.mayReplace |= k.bit()
 		}
 	}
 	m.resembles &^= keyTime.bit() | keySeq.bit() | ofTallies // no rule needs them, and "timer" is an ordinary key
@@ -179,6 +183,11 @@ var simplePaths = func() (all [numKeys][]string) {
 func isTypo(name, of string) bool {
 	sharesAnEnd := strings.HasPrefix(name, of[:1]) || strings.HasSuffix(name, of[len(of)-1:])
 	return sharesAnEnd && adapters.IsTypo(name, of)
+}
+
+// isLooseTypo reports whether a name is no longer than another, begins alike, and has most of its letters.
+func isLooseTypo(name, of string) bool {
+	return len(name) <= len(of) && strings.HasPrefix(name, of[:1]) && adapters.Nearest(name, []string{of}) != ""
 }
 
 // fits reports whether a value has the type of a key. Under a name that is not the documented one, any other value is the user's own.

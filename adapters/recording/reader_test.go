@@ -109,7 +109,7 @@ func TestReaderAFileThatJoinsAResumedCheckKeepsTheBootstrap(t *testing.T) {
 func TestReaderASavedTypeStillExcusesAnotherForm(t *testing.T) {
 	for kind, isCompared := range map[gjson.Type]bool{gjson.String: true, gjson.JSON: false} {
 		r, _ := after(`{"server":"b","role":"follower","term":0}`)
-		r.group.copies = []firstCopy{1: {1, 1, contents{kind: kind, hasOnlyKind: true}}}
+		r.group.copies = []firstCopy{1: {index: 1, term: 1, contents: contents{kind: kind, hasOnlyKind: true}}}
 		_, a := feed(r, aState)
 		assert.Equal(t, isCompared, a.Entries[0].HasHash)
 	}

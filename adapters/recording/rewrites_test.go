@@ -23,15 +23,30 @@ type rewriting struct {
 var rewrites = []rewriting{
 	{name: "from term 1, without idle states", law: harmless, applies: (*run).startsIdle, change: (*run).startInTermOne},
 	{name: "counted from zero", applies: (*run).startsUncommitted, change: (*run).countFromZero},
+	{name: "only terms", law: allowed, change: inEntries(func(_ *run, e state) { delete(e, "command") })},
 	{name: "optional fields", change: (*run).addOptionalFields},
 	{name: "a further key in entries", change: inEntries(func(r *run, e state) { e["client"], e["_seenAt"] = e["term"], r.Int() })},
+	{name: "local fields in entries", change: inStates(func(r *run, s state) {
+		log, _ := s["log"].([]any)
+		for _, e := range log {
+			e := e.(state)
+			e["committed"], e["receivedAt"], e["acks"] = integer(e["index"]) <= integer(s["commitIndex"]), r.Int(), r.IntN(3)
+			if s["role"] == "leader" && e["command"] != nil && integer(e["term"]) == integer(s["term"]) {
+				e["waiter"] = r.Int()
+			}
+		}
+	})},
+	{name: "an empty config in entries", change: inEntries(func(_ *run, e state) {
+		if e["config"] == nil {
+			e["config"] = state{"voters": nil}
+		}
+	})},
 	{name: "zeros on some servers", law: showsLess, change: inEntries(func(r *run, e state) {
 		e["command"] = pick(r, state{"op": e["command"]}, state{"op": e["command"], "ttl": 0})
 	})},
 	{name: "commands as bytes or absent", law: showsLess, change: inEntries(func(r *run, e state) {
 		e["command"] = pick[any](r, state{"op": e["command"]}, "00ff", nil)
 	})},
-	{name: "only terms", law: allowed, change: inEntries(func(_ *run, e state) { delete(e, "command") })},
 	{name: "short tails", law: showsLess, applies: (*run).hasIndexes, change: inLogs(func(_ *run, log []any) []any { return log[len(log)-1:] })},
 	{name: "only the end of the log", law: showsLess, applies: (*run).hasIndexes, change: inStates(showOnlyEnd)},
 	{name: "unreadable entries", law: showsLess, change: inLogs(func(r *run, log []any) []any {
@@ -90,6 +105,12 @@ var rewrites = []rewriting{
 		}
 	}},
 	{name: "a misspelt key", law: showsLess, change: (*run).misspell},
+	{name: "inside a key of a logger", law: harmless, applies: (*run).hasWriters, change: func(r *run) {
+		key := pick(r, "raft", "fields", "state")
+		for i, line := range r.lines {
+			r.lines[i] = state{"level": "info", key: line}
+		}
+	}},
 	{name: "flags for the header", applies: (*run).hasPlainHeader, change: (*run).useFlags},
 	{name: "a shipper's keys", change: (*run).ship},
 	{name: "rotated", change: (*run).rotate},
@@ -351,7 +372,7 @@ func (r *run) emptyAFile() {
 }
 
 func (r *run) misspell() {
-	key := pick(r, "server", "role", "term", "votedFor", "commitIndex", "lastApplied", "snapshotIndex", "config", "stored", "restart", "profile")
+	key := pick(r, "server", "role", "term", "votedFor", "commitIndex", "log", "lastApplied", "snapshotIndex", "config", "stored", "restart", "profile")
 	typo, share := key[:1]+key[2:3]+key[1:2]+key[3:], pick(r, 1, 3, 30)
 	for _, line := range append(slices.Clone(r.lines), r.header) {
 		if value, has := line[key]; has && line["applied"] == nil && r.IntN(share) == 0 {

@@ -20,7 +20,12 @@ const maxDepth = 4
 // search finds the keys of a line at any depth, and tells a state from a named event and from any other line of the program.
 func (p *parser) search(object gjson.Result) shape {
 	s := p.spell(object)
-	p.leaves, p.titles = p.leaves[:0], s.TitlePaths
+	p.titles = s.TitlePaths
+	p.locateWrapped(object)
+	if p.wrapper != "" && !s.IsMapped {
+		return ofState
+	}
+	p.leaves = p.leaves[:0]
 	p.collect(object, "", func(m *meaning) bool {
 		groupsKeys := slices.ContainsFunc(s.Paths[:], func(path string) bool { return strings.HasPrefix(path, m.path+".") })
 		if m.rank == documented || m.rank == otherCase {
@@ -34,6 +39,7 @@ func (p *parser) search(object gjson.Result) shape {
 		}
 	}
 	p.locate()
+	p.noteUnreadKeys(object)
 	return p.classify(s)
 }
 

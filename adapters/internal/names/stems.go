@@ -173,3 +173,6 @@ func (v *vocabulary) phrase(all []string) Event {
 	}
 	return Event{}
 }
+
+// Words returns the words of a name in lower case, as "received" and "at" for receivedAt.
+func Words(name string) []string { return split(name) }

@@ -1,0 +1,96 @@
+package recording
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/adapters/internal/plain"
+)
+
+// A hook writes every field of an entry, also those that each server keeps for itself. This file says which of the fields beside
+// the command may differ between copies: flags, times, counts of acknowledgements, and those that only a leader has.
+
+// use is what the name of a field says about it.
+type use uint8
+
+const (
+	unknownUse use = iota
+	ofCommand      // it is a part of the command, as "args" is
+	ofServer       // each server sets it by itself, as "receivedAt"
+)
+
+var (
+	namesOfCommand = strings.Fields("command cmd op operation data payload key k value val v values arg args argument arguments params parameters body")
+	wordsOfServer  = strings.Fields(`committed commited applied persisted stored durable flushed synced
+		time timestamp ts date created received appended
+		ack acks acked acknowledged acknowledgements acknowledgments replicated replicas replication copies confirmations votes`)
+)
+
+func useOf(name string) use {
+	words := names.Words(name)
+	isOfServer := func(word string) bool { return slices.Contains(wordsOfServer, word) }
+	switch {
+	case slices.Contains(namesOfCommand, names.Simple(name)):
+		return ofCommand
+	case slices.ContainsFunc(words, isOfServer), slices.Index(words, "at") > 0:
+		return ofServer
+	}
+	return unknownUse
+}
+
+// fields are those of a copy beside its command. Each is a hash of its name and its value, and an empty one is left out.
+type fields struct {
+	isKnown  bool
+	ofAll    uint64   // the sum of those that every copy must have
+	optional []uint64 // those that only leaders may have
+	variants []uint64 // the names of the empty objects at any depth of the entry
+}
+
+// add takes a field, and returns its hash. In an entry without the key of a command, any field may be the command.
+func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
+	hash := plain.HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
+	switch {
+	case hash == 0, o.use == ofServer:
+	case o.use == ofCommand, !hasCommand:
+		f.ofAll += hash
+	case !o.value.IsBool():
+		f.optional = append(f.optional, hash)
+	}
+	return hash
+}
+
+// addVariants finds the keys that may say all by their names, as in {"id":1,"lock":{}}. No hash has them, since an empty field
+// counts as absent.
+func (f *fields) addVariants(v gjson.Result) {
+	for name, inner := range v.ForEach {
+		if inner.Raw == "{}" {
+			f.variants = append(f.variants, adapters.Hash(name.Str))
+		} else if inner.Type == gjson.JSON {
+			f.addVariants(inner)
+		}
+	}
+}
+
+// isOtherVariant reports whether each of two copies has an empty object that the other lacks.
+func (f *fields) isOtherVariant(other *fields) bool {
+	return !isSubset(f.variants, other.variants) && !isSubset(other.variants, f.variants)
+}
+
+func isSubset(part, whole []uint64) bool {
+	return !slices.ContainsFunc(part, func(hash uint64) bool { return !slices.Contains(whole, hash) })
+}
+
+// agreesWith reports whether a further copy has the fields of the earlier ones. All followers have the same, and a leader has
+// at least those.
+func (first *firstCopy) agreesWith(c *contents, isOfLeader bool) bool {
+	if !first.fields.isKnown { // release 2195d052 has saved only their sum
+		return first.unread == c.unread
+	}
+	own, shared := c.fields.optional, first.ofFollower.optional
+	hasNoMore := isSubset(own, shared) && isSubset(own, first.fields.optional)
+	return first.fields.ofAll == c.fields.ofAll && isSubset(shared, own) && (isOfLeader || hasNoMore)
+}

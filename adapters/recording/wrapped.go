@@ -1,0 +1,75 @@
+package recording
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// A logger may put a state under a key of its own, the wrapper, as in {"level":"info","raft":{"server":"a",…}}. The keys in there
+// then mean what they mean at the top of a line, and restarts and calls may stand in the same place.
+
+// objectsWithRole returns the paths of the objects within a line that have a role.
+func objectsWithRole(object gjson.Result, path string, depth int) (paths []string) {
+	for name, v := range object.ForEach {
+		switch {
+		case meaningOf(name.Str).key == keyRole && fits(keyRole, v):
+			return []string{path}
+		case v.IsObject() && depth < maxDepth:
+			paths = append(paths, objectsWithRole(v, strings.TrimPrefix(path+"."+name.Str, "."), depth+1)...)
+		}
+	}
+	return paths
+}
+
+// locateWrapped finds the keys of a line that has a whole state under one of its keys, and sets the wrapper if it has.
+func (p *parser) locateWrapped(object gjson.Result) {
+	paths := objectsWithRole(object, "", 0)
+	if len(paths) != 1 || paths[0] == "" { // two states are those around a step, or of several servers
+		return
+	}
+	wrapper, prefix := paths[0], paths[0]+"."
+	p.leaves = p.leaves[:0]
+	p.collect(object.Get(wrapper), "", func(m *meaning) bool { return m.mayNest })
+	for i, f := range p.leaves {
+		p.leaves[i].meaning = new(*f.meaning)
+		p.leaves[i].path = prefix + f.path
+	}
+	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
+	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
+	p.locate()
+
+	// An event names its server and its step itself, and the state within it may be the one before that step.
+	namesStep := func(title string) bool { return names.EventOf(object.Get(title).Str).Step > names.Observe }
+	isEvent := !strings.HasPrefix(p.paths[keyServer], prefix) && slices.ContainsFunc(p.titles, namesStep)
+	if p.hasBasicKeys() && !isEvent {
+		p.wrapper, p.isBare = strings.Clone(wrapper), true
+	}
+}
+
+// noteUnreadKeys lists the documented keys beside the role of a partial state that the search cannot find. The report asks about them.
+func (p *parser) noteUnreadKeys(object gjson.Result) {
+	prefix := p.paths[keyRole][:strings.LastIndex(p.paths[keyRole], ".")+1]
+	for _, k := range []key{keyConfig, keyStateHash, keyStoredTerm, keyStoredIndex} {
+		if v := object.Get(prefix + k.String()); prefix != "" && v.Exists() && fits(k, v) {
+			p.misspelt = append(p.misspelt, misspelling{prefix + k.String(), k})
+		}
+	}
+}
+
+// unwrapCall returns the restart or the call that a line has under the wrapper of the states, or else the line itself.
+func (r *reader) unwrapCall(rec *ingest.Record) *ingest.Record {
+	inner := gjson.GetBytes(rec.Data, r.wrapper)
+	if !names.IsOfCalls(inner) {
+		return rec
+	}
+	text := inner.Raw
+	if time := valueOf(rec.Data, "time"); time != "" && !inner.Get("time").Exists() { // the logger's time orders several files
+		text = `{"time":` + time + "," + text[1:]
+	}
+	return &ingest.Record{Data: []byte(text), Ref: rec.Ref}
+}
