@@ -9,8 +9,8 @@
 //
 //  1. The header counts wherever it comes from (headers.go).
 //  2. A line with the basic keys is a state, and further keys change nothing (line.go, keys.go).
-//  3. The contents of two entries are equal, different or unknown (contents.go).
-//  4. Less evidence never accuses (seq.go).
+//  3. The contents of two entries are equal, different or unknown (contents.go, fields.go).
+//  4. Less evidence never accuses, and a guess about the lines never makes a fault pass (seq.go, times.go).
 //  5. Files with one clock are one file (files.go), and indexes may count from 0 (numbering.go).
 //
 // # Where to begin

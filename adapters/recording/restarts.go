@@ -58,3 +58,13 @@ func (r *reader) askAboutRestart(object gjson.Result) bool {
 	}
 	return len(r.mistakes.List) > 0
 }
+
+// repeatsLoadedState reports whether a former leader shows again what it has loaded, and no line is missing in between. That is no
+// step, and the machine lets it resume its term only in its first one.
+func (r *stateReader) repeatsLoadedState() bool {
+	isInTurn := r.a.Seq == 0 || r.a.Flags == spec.SparseSeq
+	isUnchanged := r.s.loaded != 0 && r.s.loaded == r.hashOfVariables() && len(r.a.Entries) == 0 && r.a.After == r.s.State
+	return isUnchanged && isInTurn && !r.restarts
+}
+
+func (r *stateReader) hashOfVariables() uint64 { return r.hashOfValues() + r.a.Hash }
