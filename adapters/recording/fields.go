@@ -32,7 +32,7 @@ var (
 
 func useOf(name string) use {
 	words := names.Words(name)
-	isOfServer := func(word string) bool { return slices.Contains(wordsOfServer, word) }
+	isOfServer := func(word string) bool { return slices.Contains(wordsOfServer, strings.TrimSuffix(word, "at")) } // as in receivedat
 	switch {
 	case slices.Contains(namesOfCommand, names.Simple(name)):
 		return ofCommand
