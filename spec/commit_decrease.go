@@ -1,5 +1,11 @@
 package spec
 
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+)
+
 // This file decides whether a commit index may decrease. In raft.tla a follower copies it from each request, so a delayed request
 // with leaderCommit 3 takes it from 5 back to 3. A leader may likewise count again after a late acknowledgement. Only a trace
 // with [Profile.CommitMayFall] may do that.
@@ -47,6 +53,10 @@ func (f *fall) noteCommit(n uint64) {
 
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
+	if c := &m.action.After; m.lineIsState && conventions.DeclaresFallingCommits(&m.Group.Recording) && m.seesReceipts() { // no state shows the late request
+		mayHaveLeader := !m.seesCauses() || !slices.Contains([]ID{Nil, s.id}, m.leaderOf(c.CurrentTerm))
+		return n >= s.commitFall.floor || c.Role == Follower && mayHaveLeader
+	}
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
 	countsOnce := m.impliesMessages() && !s.hasGotLateAnswer() && actsAsLeader // no late answer makes this leader count anew
 	if !m.Group.Profile.CommitMayFall || countsOnce {

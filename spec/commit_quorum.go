@@ -44,7 +44,9 @@ func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
 // entry must not come after the change.
 func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
 	change := &s.lastConfigEntry
-	if !m.Group.Profile.CountsByFormerConfig || change.tip.Index < m.firstIndexOfOwnTerm(s) {
+	mayCount := m.Group.Profile.CountsByFormerConfig ||
+		s.configLags // it has shown them until this step
+	if !mayCount || change.tip.Index < m.firstIndexOfOwnTerm(s) {
 		return nil, 0
 	}
 	term, isKnown := m.Lineage.Term(change.tip)

@@ -54,6 +54,9 @@ func (m *Machine) checkConfigApplied(s *server, c ConfigID) {
 func (m *Machine) checkCommitsBeforeApplying(s *server, c *State) {
 	next := s.config()
 	entry := m.trail(next).index
+	if last, isInLog := m.configBetween(s.logs.lastShown().Base, 0, c.CommitIndex, next); isInLog == Holds && entry <= s.commit.Lo.N && m.lineIsState {
+		entry = last.tip.Index // the group has had these voters before
+	}
 	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
 	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
 	if seesEachChange && s.leads() && commitsEntryNow {

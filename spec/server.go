@@ -109,6 +109,7 @@ type server struct {
 	lastVote         ballot    // the last vote that a state has shown as stored
 	candidacies      []offered // the latest, oldest first
 	campaignTerms    campaignTerms
+	votersInUse      votersInUse
 	isJoining        bool // it was started with other voters than the group, and has not shown the voters of its log since
 	configLags       bool // its last state has an earlier configuration than its log
 	hasAnsweredAhead bool // a recorded RPC has shown a vote or a copy that its last state lacks
@@ -158,6 +159,7 @@ func (s *server) unbound() {
 	s.ownCopy = ownCopy{}
 	s.commitTerm = 0
 	s.stored = State{}
+	s.votersInUse = votersInUse{}
 }
 
 // become sets the role of s to one that a line shows.

@@ -8,11 +8,15 @@ import (
 // This file checks the configuration in a recorded state against the log in that state. It need not be one step from the server's
 // previous configuration, since a snapshot or a batch of entries may skip several.
 //
-// The due configuration is the one that the log gives the server. A state may have another one for three legal reasons:
+// The due configuration is the one that the log gives the server. A state may have another one for four legal reasons.
+// VotersInUse in formal/core/States.tla has the same ones, under the names in parentheses:
 //
-//   - The server is joining, and still has the voters with which it was started (s.isJoining).
-//   - It has the entry, and switches a little later ([Machine.mayLag], s.configLags).
-//   - It has switched just before it appends the entry ([Machine.awaitsConfigEntry]).
+//   - It has the entry, and switches a little later: [Machine.mayLag] (Lags).
+//   - It has switched just before it appends the entry: [Machine.awaitsConfigEntry] (AwaitsEntry).
+//   - It is joining, and has been told the committed voters: [Machine.knowsCommittedVoters] (KnowsCommitted).
+//   - It is joining, and still has the voters with which it was started: [Machine.keepsStartingVoters] (IsJoining).
+//
+// Among the configurations of its log, it only moves forwards: [Machine.checkVotersMoveForward] (MovesForward).
 
 // checkProposalsInState checks the configuration entries that leader s has appended since its last state.
 func (m *Machine) checkProposalsInState(s *server, a *Action) {
@@ -54,11 +58,11 @@ func (m *Machine) noteSecondChange(s *server, next ConfigID) {
 	}
 }
 
-// checkUsesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
-// one up to some index between those that s has applied and committed.
-func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
+// claimVotersInUse takes the configuration in a state.
+func (m *Machine) claimVotersInUse(s *server, c *State) {
+	starts := s.isOnFirstLine() || m.by.kind() == Restart
 	// At a start, the configuration may come from whoever has started the server.
-	if s.isOnFirstLine() || m.by.kind() == Restart && c.SnapshotIndex == 0 {
+	if s.isOnFirstLine() || starts && c.SnapshotIndex == 0 {
 		mayBeNewcomer := s.isOnFirstLine() || s.isJoining || c.LastIndex == 0
 		s.isJoining = mayBeNewcomer && !m.sameVoters(c.Config, m.Group.Voters)
 	}
@@ -67,21 +71,111 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State) {
 		m.firstConfig = founding{config: cmp.Or(s.configs[beforeLine], c.Config), by: m.by}
 	}
 	due, truth := m.dueConfig(s, c)
-	s.isJoining = s.isJoining && truth != Holds // it has joined once it uses the due configuration
-	// A newcomer may keep the voters with which it was started, until it has caught up. But it must not lead by them.
-	isExcused := s.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
-	s.configLags = truth == Fails && m.mayLag(s, c, &due)
+	used := &s.votersInUse
+	areNew := !m.sameVoters(used.config, c.Config)
 	switch {
-	case s.configLags, truth == Fails && m.awaitsConfigEntry(c):
-		truth = Holds
-	case truth == Unknown && !isExcused:
+	case starts || used.config == 0:
+		used.hasChanged, used.upTo = false, 0
+	case areNew:
+		m.checkVotersMoveForward(s, c)
+		m.noteUnshownChange(s, c, truth)
+		used.hasChanged = true
+	}
+	if areNew {
+		used.wereTold = used.hasChanged || truth == Fails && m.knowsCommittedVoters(s, c, &due)
+	}
+	s.isJoining = s.isJoining && truth != Holds // it has joined once it uses the due configuration
+	s.configLags = truth == Fails && m.mayLag(s, c, &due)
+	m.checkUsesConfigOfLog(s, c, due, truth)
+	used.config, used.upTo = c.Config, m.inUseUpTo(s, c)
+}
+
+// noteUnshownChange records the change that gives leader s the voters in c, if no line shows its entry. That entry is at the end of
+// the log or earlier, which limits what the former voters may commit. isDue comes from [Machine.dueConfig].
+func (m *Machine) noteUnshownChange(s *server, c *State, isDue Truth) {
+	if c.Role == Leader && isDue == Unknown && m.Group.Profile.CountsByFormerConfig {
+		s.lastConfigEntry = configEntry{m.leaderLog(c.CurrentTerm, min(c.LastIndex, m.lastUnshownEntry(c))), c.Config, m.ref, s.id, s.votersInUse.config}
+	}
+}
+
+// votersInUse is the configuration in the last state of a server.
+type votersInUse struct {
+	config     ConfigID // 0 if unknown
+	upTo       uint64   // see [Machine.inUseUpTo]
+	hasChanged bool     // it has had other voters since its last start
+	wereTold   bool     // these have come from the group, and not from whoever started the server
+}
+
+// checkUsesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
+// one up to some index between those that s has applied and committed. due and truth come from [Machine.dueConfig].
+func (m *Machine) checkUsesConfigOfLog(s *server, c *State, due configEntry, truth Truth) {
+	// A newcomer gets the group's voters with a snapshot at the latest, and must not lead by others.
+	isNewcomer := s.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
+	switch {
+	case truth == Unknown && !isNewcomer:
 		m.checkVotersHaveSource(s, c)
+	case truth != Fails:
+	case s.configLags, m.awaitsConfigEntry(c), m.knowsCommittedVoters(s, c, &due):
+		truth = Holds
+	case isNewcomer && m.keepsStartingVoters(s):
+		truth = Unknown
 	}
 	if len(m.configEntries) == 0 { // the rule has had nothing to check
 		return
 	}
-	if b := m.breaks(configFromLog, s, truth.unless(isExcused)); b != nil {
+	if b := m.breaks(configFromLog, s, truth); b != nil {
 		m.reportStaleConfig(b, c, due)
+		if isNewcomer {
+			b.Doubt("it was given these voters in order to join, and cannot win before it has their entry")
+		}
+	}
+}
+
+// keepsStartingVoters reports whether the newcomer s may still have the voters with which it was started. It may campaign by those,
+// as NATS does.
+func (m *Machine) keepsStartingVoters(s *server) bool {
+	return !s.votersInUse.wereTold ||
+		!m.seesCauses() // it may have been started again, or their entry may stand on a later line
+}
+
+// knowsCommittedVoters reports whether s is a joiner that has been told committed voters ahead of its log, as NuRaft's are. A joiner
+// is a follower that the due configuration does not make a voter.
+func (m *Machine) knowsCommittedVoters(s *server, c *State, due *configEntry) bool {
+	isJoiner := c.Role < Candidate && !m.Group.ConfigOf(due.config).IsVoter(s.id)
+	return isJoiner && slices.ContainsFunc(m.configEntries, func(e configEntry) bool {
+		setsThem := e.tip.Index > due.tip.Index && m.sameVoters(e.config, c.Config)
+		isCommitted := Is(e.tip.Index <= m.MaxCommit).And(m.committedAnywhere(e.tip))
+		return setsThem && isCommitted.unless(!m.seesCauses()) != Fails
+	})
+}
+
+// checkVotersMoveForward checks a state c with other voters than the previous one. They must not come from an earlier entry of its log.
+func (m *Machine) checkVotersMoveForward(s *server, c *State) {
+	was, log := s.votersInUse, s.logs.lastShown().Base
+	switch {
+	case !was.hasChanged, !m.believes(ShowsRestart): // after a start, it may load its last voters and then apply its log again
+		return
+	case s.isJoining: // its previous voters did not come from its log
+		return
+	case m.awaitsConfigEntry(c): // a later entry sets them
+		return
+	}
+	source, isInLog := m.configBetween(log, 0, log.Index, c.Config)
+	left, isKept := m.configBetween(log, 0, log.Index, was.config)
+	if isInLog.And(isKept) != Holds || left.tip.Index < source.tip.Index {
+		return
+	}
+	_, wasEarlierToo := m.configBetween(log, was.upTo, source.tip.Index, was.config)
+	if wasEarlierToo != Fails && was.upTo < source.tip.Index { // the log has those voters twice, and s may have used the first
+		return
+	}
+	if b := m.broken(configFromLog, s); b != nil {
+		before, now := m.configText(m.Group.ConfigOf(was.config)), m.configText(m.Group.ConfigOf(c.Config))
+		b.Message = sprintf("server %s went back from configuration %s to %s; it still has entry %s, and no later one changes the voters back",
+			m.Name(s.id), before, now, m.TipText(left.tip))
+		m.Because(b, m.configuredAt, s.id, "uses configuration "+before)
+		b.Allowed = sprintf("staying in %s while it has that entry", before)
+		m.finish(b, "uses configuration "+now, FieldConfig, FieldLastIndex)
 	}
 }
 
@@ -102,28 +196,35 @@ func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) 
 }
 
 // mayLag reports whether s may still show an earlier configuration of its log than the one that is due. A library may switch
-// once it has sent or stored the entry, which is safe until the server counts a majority.
+// once it has sent, stored or committed the entry, which is safe until the server counts a majority for anything later.
 func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
-	p := &m.Group.Profile
-	if p.ConfigOnApply || c.Role == Candidate || m.by.kind() == Restart {
+	if m.Group.Profile.ConfigOnApply || c.Role == Candidate || m.by.kind() == Restart {
 		return false
 	}
-	// The configurations up to this index must be in use. For a follower that shows its disk, they must also be stored.
-	inUseUpTo := c.CommitIndex
-	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 {
-		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
-		stored, _ := m.Lineage.Common(s.logs.lastShown().Base, disk)
-		inUseUpTo = min(inUseUpTo, stored.Index)
-	}
-	if inUseUpTo > c.SnapshotIndex && (c.Role != Leader || p.CountsByFormerConfig) { // it may have committed the entry itself
-		inUseUpTo--
-	}
-	if c.Role == Leader { // it has campaigned with the entries of earlier terms
-		inUseUpTo = max(inUseUpTo+1, m.firstIndexOfOwnTerm(s)) - 1
-	}
+	inUseUpTo := m.inUseUpTo(s, c)
 	_, truth := m.configBetween(s.logs.lastShown().Base, max(inUseUpTo, m.bootstrapEnd), c.LastIndex, c.Config)
 	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[beforeLine]
 	return due.tip.Index > inUseUpTo && mayBeEarlier
+}
+
+// inUseUpTo returns the index up to which the configuration entries must have taken effect in the state c.
+func (m *Machine) inUseUpTo(s *server, c *State) uint64 {
+	if m.Group.Profile.ConfigOnApply {
+		return c.AppliedIndex
+	}
+	index := c.CommitIndex
+	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 { // a follower may wait for its disk
+		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
+		stored, _ := m.Lineage.Common(s.logs.lastShown().Base, disk)
+		index = min(index, stored.Index)
+	}
+	if index > c.SnapshotIndex { // it may switch just after it has committed the entry
+		index--
+	}
+	if c.Role == Leader { // it has campaigned with the entries of earlier terms
+		index = max(index+1, m.firstIndexOfOwnTerm(s)) - 1
+	}
+	return index
 }
 
 // endConfigLag makes s count majorities by the last configuration in its log, if its previous state lagged behind that entry and its

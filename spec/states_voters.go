@@ -28,11 +28,25 @@ func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 	case c.Role != Leader && (m.Group.Apart || !m.hasSeenLeader()):
 		// The entry may still follow in another server's file, or the group is still being set up.
 		return
+	case m.trail(c.Config).mayHaveUnshownEntry, m.lastUnshownEntry(c) > max(s.votersInUse.upTo, m.bootstrapEnd):
+		// An entry that no line shows may have set them, unless the previous state had to use it already.
+		m.trail(c.Config).mayHaveUnshownEntry = true
+		return
 	}
 	if b := m.broken(configFromLog, s); b != nil {
 		m.reportStaleConfig(b, c, configEntry{config: initial})
 		b.Doubt(`an entry that sets these voters does not show them; record every entry, with "config" if it sets one`)
 	}
+}
+
+// lastUnshownEntry returns the highest index at which an entry that no line shows may give the state c its voters.
+func (m *Machine) lastUnshownEntry(c *State) uint64 {
+	if c.Has&HasLastIndex == 0 {
+		return Any
+	}
+	own := Tip{c.LastIndex, m.Lineage.Find(c.lastTerm())}
+	leaders := m.leaderLog(c.CurrentTerm, m.entriesOfTerm(c.CurrentTerm).End) // a follower may switch before it has the entry
+	return max(m.opaquePrefix(own), m.opaquePrefix(leaders))
 }
 
 // checkHasBeenVoter checks that the new leader s is a voter in some configuration so far. That need not be its present one, since a

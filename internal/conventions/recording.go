@@ -16,7 +16,15 @@ type Recording struct {
 	hasUnreadEntry bool
 	commands       map[uint64][2]string `state:"-"`
 	reader         any                  `state:"-"`
+
+	commitMayFall bool
 }
+
+// DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
+func DeclareFallingCommits(r *Recording, mayFall bool) { r.commitMayFall = mayFall }
+
+// DeclaresFallingCommits reports whether it has.
+func DeclaresFallingCommits(r *Recording) bool { return r.commitMayFall }
 
 // NoteMisspelt takes a key of the header that seems to be meant for one without which a legal run can look faulty.
 func NoteMisspelt(r *Recording, key string) { r.misspelt = key }

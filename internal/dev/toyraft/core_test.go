@@ -31,11 +31,10 @@ var differences = map[string]string{
 	"only the machine: V06": "the core lets a leader campaign without stepping down",
 	"only the machine: V13": "the core lets a follower enter a term that nobody has begun",
 
-	"only the module: V05 a new term":                   "a program may set its role before it raises its term, or call a pre-candidate a candidate",
+	"only the module: V05 a new term":                   "the machine lets a follower turn candidate and vote without a new term",
 	"only the module: V11 the term has a leader":        severalMessages,
 	"only the module: V12 a follower takes":             severalMessages,
-	"only the module: P03 keeps its entries":            "without `stored`, no state shows that the lost entry was acknowledged",
-	"only the module: P03 invents no entry, of its own": "a leader may crash after it has stored an entry, and before it has written its state",
+	"only the module: P03 keeps its entries":            "the machine lets the hidden step before a crash take a later leader's entries",
 	"only the module: V03 up to date, for the leader":   "that vote decides nothing, and some programs note their leader in votedFor",
 	"only the module: V04 was asked, at a restart":      "the machine checks only what a restart must keep, since the last step before a crash may have no state",
 	"only the module: C03 was told, as a former leader": "the machine lets it show a commit later for which it had the copies as leader",
@@ -173,8 +172,6 @@ func narrow(kind string, before []object, state object) string {
 		return kind + ", for the leader"
 	case guard == "V04 was asked" && before[len(before)-1]["restart"] != nil:
 		return kind + ", at a restart"
-	case guard == "P03 invents no entry" && isOwn(log[len(log)-1]):
-		return kind + ", of its own"
 	case guard == "C03 was told" && slices.ContainsFunc(log[committed-1:], isOwn):
 		return kind + ", as a former leader"
 	}

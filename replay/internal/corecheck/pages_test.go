@@ -28,7 +28,7 @@ const unpaged = `Prefixes <- AllPrefixes  TurnPage <- AddTerm  SteadyChanges <- 
 // The pages give the same answers as the whole history, for real runs that end with a random state.
 func TestPagesAgainstWholeHistory(t *testing.T) {
 	for _, onApply := range []bool{false, true} {
-		engines.compiled = append(engines.compiled, compile(extending(wholeHistory), variant{onApply, unpaged}))
+		engines.compiled = append(engines.compiled, compile(extending(wholeHistory), variant{onApply, false, unpaged}))
 	}
 	paths, _ := filepath.Glob(libraries + "*-ok-*.gz")
 	random, rounds := rand.New(rand.NewPCG(1, 1)), 60

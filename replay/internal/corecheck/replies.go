@@ -1,10 +1,6 @@
 package corecheck
 
-import (
-	"slices"
-
-	"github.com/tracecheck/tracecheck/spec"
-)
+import "github.com/tracecheck/tracecheck/spec"
 
 // A reply may be recorded before the state of its sender, and so may the win or the commit that counts it. The module then first
 // takes the state that the reply implies. That passes the same guards as any other, and binds the sender's later states.
@@ -36,10 +32,7 @@ func (f *Follower) takeReplies(e *engine, leader *state) (hasReplies bool) {
 	for i := range f.servers {
 		if s := f.impliedState(&f.servers[i], leader); s != nil {
 			hasReplies = true
-			before := slices.Clone(f.variables)
-			if disabled, _ := f.run(e, s); disabled != "" { // a reply that the core forbids counts for nothing
-				f.variables = before
-			}
+			f.takeImplied(e, s)
 		}
 	}
 	return hasReplies

@@ -21,6 +21,10 @@ func (f *Follower) take(s *state) *spec.Breach {
 	if disabled != "" && f.takeReplies(e, s) {
 		disabled, err = f.run(e, s)
 	}
+	if disabled == "Restart" {
+		f.takeImplied(e, s.hiddenByCrash(f.servers[s.server].taken))
+		disabled, err = f.run(e, s)
+	}
 	switch {
 	case err != nil:
 		f.giveUp(s.ref, err.Error())
@@ -51,6 +55,30 @@ func (f *Follower) run(e *engine, s *state) (disabled string, err error) {
 	}
 	f.servers[s.server].taken = s
 	return "", err
+}
+
+// takeImplied takes a state that has no line, and may be nil. If the core forbids it, it counts for nothing.
+func (f *Follower) takeImplied(e *engine, s *state) {
+	if s == nil {
+		return
+	}
+	before := slices.Clone(f.variables)
+	if disabled, _ := f.run(e, s); disabled != "" {
+		f.variables = before
+	}
+}
+
+// hiddenByCrash returns the state in which a leader has written or committed what it restarts with, or nil if it has no last state.
+// A process may be killed between its write to the disk and its line.
+func (s *state) hiddenByCrash(last *state) *state {
+	if last == nil {
+		return nil
+	}
+	hidden := *s
+	hidden.role, hidden.restarts, hidden.fallsBack, hidden.config = spec.Leader, false, false, empty
+	hidden.commit, hidden.commitIndex = max(s.commit, last.commit), max(s.commitIndex, last.commitIndex)
+	hidden.applied, hidden.hash = last.applied, last.hash
+	return &hidden
 }
 
 func (f *Follower) count(s *state, isOutside bool) {

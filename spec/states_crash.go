@@ -1,0 +1,69 @@
+package spec
+
+// A process may be killed after it has written to its disk, and before its hook writes the state. So a restart may hide one legal
+// step. This file has the step that needs more than a message, a win, and the limit: no step loses what was stored.
+
+// replayHiddenWin replays the win of s if it restarts with an entry that only it can have created, and it had the votes. c is its
+// state after the restart.
+func (m *Machine) replayHiddenWin(s *server, c *State) {
+	term := c.CurrentTerm
+	if c.lastTerm() != term || m.leaderOf(term) != Nil || m.mayBootstrap(term) || !m.believes(ShowsRestart) {
+		return
+	}
+	m.gatherVotes(s, term)
+	hasMajority := s.role == Candidate && s.term.Lo.N == term && m.mayWin(s) != Fails
+	winsAlone := s.term.Hi.N+1 == term && m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) == Holds
+	if hasMajority || winsAlone {
+		m.becomeLeader(s, &State{Has: HasTerm, CurrentTerm: term})
+	}
+}
+
+// shownAsStored returns the part of the last state of s that counts as stored only because it has no "stored" to say otherwise.
+func (m *Machine) shownAsStored(s *server) State {
+	if s.stored.Has&HasLastIndex != 0 || !m.believes(ShowsRestart) {
+		return State{}
+	}
+	shown := m.State(s.id)
+	if s.stored.Has != 0 { // it shows the term on its disk
+		shown.CurrentTerm = 0
+	}
+	return shown
+}
+
+// checkKeepsShown checks that s restarts with the term and the entries of its last state. If a majority has needed them, another guard
+// has found a violation. Otherwise the recording may just lack "stored", so the finding is inconclusive.
+func (m *Machine) checkKeepsShown(s *server, c *State) {
+	was := &m.shownBeforeCrash
+	var rule *Rule
+	var lost string
+	switch {
+	case c.LastIndex == 0 && m.mayBeRemoved(s, 0): // it may have been removed, wiped and added again
+		return
+	case c.CurrentTerm < was.CurrentTerm:
+		rule, lost = RestartKeepsTerm, sprintf("term %d", was.CurrentTerm)
+	case m.losesEntries(was, c):
+		rule, lost = RestartKeepsLog, "entry "+m.lastText(was)
+	default:
+		return
+	}
+	if b := m.broken(rule, s); b != nil {
+		b.Message = sprintf("server %s restarted without %s, which its last state shows", m.Name(s.id), lost)
+		m.Because(b, s.lastLine, s.id, "shows "+lost)
+		b.Allowed = "a restart with " + lost
+		b.Doubt(`that state was ahead of its disk; then show the disk under "stored"`)
+		b.Fields = []Field{FieldTerm, FieldLastIndex}
+		m.finish(b, "restarts without it")
+	}
+}
+
+// losesEntries reports whether the state c has a shorter log than was, although the leader of its term cannot have cut it there.
+func (m *Machine) losesEntries(was, c *State) bool {
+	if c.Has&HasLastIndex == 0 || c.LastIndex >= was.LastIndex {
+		return false
+	}
+	if m.leaderOf(c.CurrentTerm) == Nil {
+		return m.seesCauses() // otherwise its win may stand on a later line
+	}
+	old, firstLost := Tip{was.LastIndex, m.Lineage.Find(was.LastTerm)}, c.LastIndex+1
+	return m.Lineage.Same(old, m.leaderLog(c.CurrentTerm, firstLost), firstLost) == Holds
+}
