@@ -74,6 +74,8 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	line := numberedLine{seq, r.hashOfValues(), r.hashOfRest()}
 	earlier, isKnown := r.s.numbered.find(seq)
 	isAlike := earlier.state == line.state
+	isEqual := isAlike && cmp.Or(earlier.rest, line.rest) == line.rest
+	mayPrecedeRestart := r.s.restartsNext && r.role != spec.Follower
 	flags := spec.SparseSeq // with that flag, the replay accepts any number
 	switch {
 	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts): // the count begins, or begins anew
@@ -84,12 +86,12 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	case seq > last:
 		c.jumps++
 		flags = r.flagsOfJump(line)
-	case seq == last && isAlike && !r.s.restartsNext: // reading the same state again does no harm
+	case seq == last && isAlike && !mayPrecedeRestart: // reading the same state again does no harm
 		return false
-	case seq == last && !isAlike, !c.areLineNumbers():
+	case !isAlike && (seq == last || !c.areLineNumbers()):
 		c.isOtherKind = true
 		return false
-	case isAlike && cmp.Or(earlier.rest, line.rest) == line.rest && !r.restarts: // a restart may really bring back an old state
+	case isEqual && c.areLineNumbers() && !r.restarts: // a restart may really bring back an old state
 		r.a.Seq = max(seq, 1) // 0 would mean no number
 		return true
 	case isAlike, !isKnown && r.numbers[keyTerm] <= r.s.terms.highest: // it may be the line of that number, but nothing proves it
