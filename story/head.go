@@ -155,7 +155,8 @@ func (s *Story) rise() []Sentence {
 	if most == nil {
 		return nil
 	}
-	first, last := most.Turns[0], most.Turns[len(most.Turns)-1]
+	hasTerm := func(t Turn) bool { return t.Term > 0 }
+	first, last := most.Turns[slices.IndexFunc(most.Turns, hasTerm)], most.Turns[len(most.Turns)-1]
 	text := fmt.Sprintf("The %s of %s rose from %d to %d", s.Word, s.Name(most.ID), first.Term, last.Term)
 	if d := limit.Span(last.Time - first.Time); first.Time != 0 && d >= limit.Millisecond {
 		text += " in " + d.String()

@@ -11,13 +11,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
+	"github.com/tracecheck/tracecheck/story/internal/present"
 )
 
-// healthOf assesses what the logs show at their end. A cluster is not known to work while a server complains of any peer.
+// healthOf assesses what the logs show at their end. A cluster is not known to work while a server complains of any peer or group.
 func healthOf(found *find.State) *health.Health {
 	h := health.Assess(groupsOf(found)...)
 	if cut := found.Unreached; cut != nil && h.Word() == health.Works {
 		return h.If("it does no harm that " + phrase.Subject(cut.From) + " does not reach " + phrase.Subject(cut.To))
+	}
+	if groups := present.Stalled(found.State); groups != nil && h.Word() == health.Works {
+		return h.If("the quorum of " + groups[0] + " is back")
 	}
 	return h
 }

@@ -114,7 +114,7 @@ func (c *Cluster) backAt(l *link) record.Place {
 	if l.isOutlivedByPeer() {
 		return s.lastLine()
 	}
-	at := record.Later(record.Later(l.Answered, s.Started()), l.writerRejoined())
+	at := record.Later(record.Later(l.Answered, s.Started()), record.Later(l.Followed, l.writerRejoined()))
 	if !c.isLogGiven(s) { // no line could show its start
 		at = record.Later(at, l.voted)          // so its answer in an election must do
 		at = record.Later(at, l.from.Started()) // and it may have come back while the witness was down
@@ -171,6 +171,10 @@ func (c *Cluster) goesOn(l *link) bool {
 	getsNoAnswer := l.from.logsRecovery() && l.from.isAlone() && c.age(l.from.LastAlone) <= limit.Quiet
 	if getsNoAnswer && s.isSilentSince(missed.Last) {
 		return true
+	}
+	// A message gets through a one-way cut too, so it counts only once the next complaint is overdue.
+	if isAfter(l.Heard, missed.Last) && c.age(missed.Last) > max(limit.Retrying, 3*missed.Interval()/2) {
+		return false
 	}
 	isSilent := s.isSilentSince(missed.First)
 	mayBeOfTwoFaults := !c.isLogGiven(s) && missed.Interval() > limit.Probing // it may have been back in between

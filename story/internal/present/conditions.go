@@ -84,8 +84,11 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 	if s.staysAlone() && !c.seeksLeader(s) {
 		return false // its campaigns have stopped, and no line says why
 	}
-	if c.complains() || s.name == now.Leader {
+	if s.name == now.Leader {
 		return true
+	}
+	if c.complains() {
+		return !c.hasOnlyStarted(s)
 	}
 	contact := s.contact()
 	if s.FollowedTerm >= now.Term {
@@ -93,6 +96,15 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 	}
 	isCurrent := isAfter(contact, s.Started()) && (c.Skewed || isAfter(contact, shifted(now.Elected, -limit.Overlooked)))
 	return isCurrent && c.age(record.Later(contact, s.log.Last)) <= limit.Joining
+}
+
+// hasOnlyStarted reports whether no log shows a member leading or following since its start. It may wait for its disk, or behind a firewall.
+func (c *Cluster) hasOnlyStarted(s *server) bool {
+	contact := s.answer()       // many followers never name their leader
+	if c.System.MissesPeers() { // all peers connect, whether or not they follow
+		contact = s.accepted()
+	}
+	return s.AwaitsLeader && !isAfter(contact, s.Started())
 }
 
 // keepsLosing reports whether a server loses a peer soon after each answer, and the log of that peer does not show why.
@@ -108,8 +120,7 @@ func (c *Cluster) complains() bool { return c.System.MissesFollowers() || c.Syst
 // complaint ends with its cause.
 func (c *Cluster) failsToWrite(s *server) bool {
 	last := s.Unwritten.Last
-	accepted := latest(s.links, func(l *link) record.Place { return l.Accepted })
-	return last.Known() && record.Between(last, c.end) <= limit.Backoff && accepted.Time <= last.Time
+	return last.Known() && record.Between(last, c.end) <= limit.Backoff && s.accepted().Time <= last.Time
 }
 
 // hasSlowDisk reports whether a server has waited for its disk for longer than an election timeout, for a while and up to the last

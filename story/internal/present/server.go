@@ -27,6 +27,11 @@ func (s *server) answer() record.Place {
 	return record.Later(s.Heard, latest(s.links, func(l *link) record.Place { return l.Answered }))
 }
 
+// accepted returns the last line in which a leader replicates to it.
+func (s *server) accepted() record.Place {
+	return latest(s.links, func(l *link) record.Place { return l.Accepted })
+}
+
 // isAlone reports whether it has had no contact since it last said that it has no leader.
 func (s *server) isAlone() bool { return s.LastAlone.Known() && !isAfter(s.contact(), s.LastAlone) }
 

@@ -43,6 +43,8 @@ type State struct {
 
 	Unreached *health.Cut // a link over which complaints go on; usually nil
 
+	stalled []string // see [Stalled]
+
 	Stranded *Stranded // nil unless the majority may be gone
 
 	Crashes   map[string]int        // of each member in a crash loop
@@ -109,6 +111,7 @@ func (c *Cluster) State(unclear bool) *State {
 	c.listMembers(now, last)
 	c.listCuts(now)
 	now.Unreached = c.unreached()
+	now.stalled = c.stalledGroups()
 	switch {
 	case now.Groups != nil && len(now.Members) > 3: // a replicated group has three members or more
 		now.List = min(now.List, health.Servers)

@@ -21,6 +21,7 @@ type Link struct {
 	IsOfRaft bool    // a line of its Raft names the peer
 	Heard    Place   // anything came from the peer
 	Taught   Place   // it learned of a term or a leader from the peer
+	Followed Place   // it heard the peer as its leader
 	Reached  Place   // a line of contact, such as a vote request or an answer
 	Answered Place   // a request got through to the peer
 	Accepted Place   // the peer took entries
@@ -143,6 +144,7 @@ func (c Change) Or(other Change) Change {
 func (l *Link) Join(other *Link) {
 	l.Refused, l.GaveUp = Later(l.Refused, other.Refused), Later(l.GaveUp, other.GaveUp)
 	l.Heard, l.Taught = Later(l.Heard, other.Heard), Later(l.Taught, other.Taught)
+	l.Followed = Later(l.Followed, other.Followed)
 	l.Reached, l.Answered = Later(l.Reached, other.Reached), Later(l.Answered, other.Answered)
 	l.Accepted, l.Returned = Later(l.Accepted, other.Accepted), Later(l.Returned, other.Returned)
 	l.Changed, l.Repeated = l.Changed.Or(other.Changed), l.Repeated.Or(other.Repeated)

@@ -22,6 +22,8 @@ type Member struct {
 
 	StepsDown map[*spec.Group]StepDown // the last in each group; may be nil
 
+	NoQuorum map[*spec.Group]Place // its last such line in each of several groups; may be nil
+
 	Changed      Change // of its own membership, by a line that names nobody
 	LastChange   Change // of any member
 	Reconfigured Place  // a line changed the voters, and does not say how
@@ -48,6 +50,8 @@ type Run struct {
 	Suspended   *Observation // the line since which its Raft does not run; usually nil
 	Resumed     Place        // it was last unsealed
 	FoundEmpty  Place        // it is a member, and found its data gone
+
+	AwaitsLeader bool // it has started, and no line of its own has since shown it leading or following
 
 	Stopped Place // the end of the process before it, or else the last line of that
 
@@ -142,11 +146,11 @@ func (m *Member) starts(o *Observation) {
 	m.HasRestarted = m.HasRestarted || m.Heard.Known() || m.RaftStarted.Known()
 	if o.Kind == RaftStarted {
 		m.RaftStarted, m.Ending, m.Suspended = o.Place, nil, nil
-		m.IsBound, m.Alone = false, Series{}
+		m.IsBound, m.Alone, m.AwaitsLeader = false, Series{}, true
 		return
 	}
 	m.earlier = before
-	m.Run = Run{Start: o, Stopped: o.Proof, Leader: before.Leader, Lost: before.Lost}
+	m.Run = Run{Start: o, Stopped: o.Proof, Leader: before.Leader, Lost: before.Lost, AwaitsLeader: true}
 	m.SlowWrites = Series{}
 	switch end := before.Ending; {
 	case end == nil && before.Suspended == nil && before.mayShowGoodbye(o):
@@ -225,7 +229,7 @@ func (m *Member) seeRole(o *Observation) {
 	case Resumed:
 		m.Suspended, m.Resumed = nil, o.Place
 	case BecameLeader:
-		m.Leader, m.IsBound, m.Alone = o, true, Series{}
+		m.Leader, m.IsBound, m.Alone, m.AwaitsLeader = o, true, Series{}, false
 	case StoppedLeading:
 		m.stepsDown(o)
 	case HeardOthers:

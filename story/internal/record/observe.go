@@ -129,7 +129,10 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 		if w.process().Voters = n.Of; n.Of == 0 {
 			w.process().Now.Reconfigured = w.here()
 		}
+	case spec.HearsLeader, spec.LacksEntry, spec.Replicates:
+		w.recordLeader(spec.Nil)
 	case spec.LeadsTerm:
+		w.recordLeader(n.Peer)
 		w.recordContact(l)
 		w.recordFollowing(n.Term)
 		if n.Term == 0 && l != nil { // with a term, it is a reign
@@ -144,6 +147,18 @@ func (w *Watch) recordFollowing(term uint64) {
 	if w.Printed {
 		m := &w.journal.current.Now
 		m.Followed, m.FollowedTerm = w.here(), term
+	}
+}
+
+// recordLeader adds to the present that a server leads or follows. leader is Nil if the line does not name it.
+func (w *Watch) recordLeader(leader spec.ID) {
+	if !w.Printed {
+		return
+	}
+	m := &w.journal.current.Now
+	m.AwaitsLeader = false
+	if l := m.Links[ServerRef{Group: w.group, ID: leader}]; l != nil {
+		l.Followed = w.here()
 	}
 }
 

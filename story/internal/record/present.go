@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 )
@@ -65,6 +66,11 @@ func (w *Watch) update(o *Observation) {
 	if o.EndsProcess() && isOfOneGroup {
 		return
 	}
+	if o.Note.Kind == spec.Leaderless && w.isOneOfSeveral(o.Group) { // that says nothing of the server's other groups
+		m := &o.Log.Now
+		m.NoQuorum, m.HasSpoken = lists.With(m.NoQuorum, o.Group, o.Place), true
+		return
+	}
 	o.Log.Now.see(o)
 	if !w.Merged && o.By.ID != spec.Nil { // the log may turn out to be shared
 		now.writer(o.By).see(o)
@@ -75,6 +81,11 @@ func (w *Watch) update(o *Observation) {
 	case now.Leads == nil:
 		w.showLeader(o)
 	}
+}
+
+// isOneOfSeveral reports whether a group, which may be nil, has a name that tells it from others.
+func (w *Watch) isOneOfSeveral(g *spec.Group) bool {
+	return g != nil && g.BaseName() != "" && w.Groups != nil && len(w.Groups.List) > 1
 }
 
 func (p *Present) writer(name ServerRef) *Member {
@@ -175,6 +186,9 @@ func (w *Watch) rebuild() {
 			last.Place = o.Last
 			w.update(&last)
 		}
+	}
+	for _, p := range w.Logs() { // the journal does not have each line that names a leader
+		p.Now.AwaitsLeader = false
 	}
 	for _, m := range w.Complaints() {
 		if c := m.Complaint; c.writer != nil {

@@ -285,6 +285,7 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 // leads records that a server leads a term. Own means that the line is its own, and won that the line
 // shows its election.
 func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
+	w.recordLeader(id)
 	w.backdate(id, term)
 	if r := w.last; r != nil && r.Leader == id && r.Term == term && !won && (!own || r.Own.Known()) {
 		return
