@@ -82,6 +82,7 @@ func TestKafka(t *testing.T) {
 		run("lost-quorum", func(t *testing.T) { lostQuorum(t, r, checker) })
 		run("writes", func(t *testing.T) { healthAndWrites(t, r, checker) })
 		run("duplicate-id", func(t *testing.T) { duplicateID(t, r, checker) })
+		run("rescue", func(t *testing.T) { rescue(t, r) })
 		run("retained", func(t *testing.T) { retained(t, r, checker) })
 		run("alerts", func(t *testing.T) { alerts(t, r, checker) })
 		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview
@@ -122,7 +123,7 @@ func cacheFolder(t *testing.T) string {
 }
 
 // ofBrokers are the scenarios in which brokers fail their clients. They are played together with the accidents of the quorum.
-var ofBrokers = []string{"power-cut", "lost-login", "lost-quorum", "writes", "duplicate-id"}
+var ofBrokers = []string{"power-cut", "lost-login", "lost-quorum", "writes", "duplicate-id", "rescue"}
 
 // chosen reports whether the i-th version plays a scenario.
 func chosen(name string, i int) bool {

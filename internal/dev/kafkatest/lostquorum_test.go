@@ -143,9 +143,9 @@ func (o *blackout) comparesReplica(topic string, r replica) error {
 	return nil
 }
 
-// rescues copies what the warning names, and reads the replica that holds the most with the manual's command.
+// rescues copies what the warning names, and reads the replica that holds the most.
 func (o *blackout) rescues() error {
-	const warning = `(?i)a start may truncate records: .* First copy the directories a-0, b-0 and c-0 from (.*?)\. `
+	const warning = `(?i)a start may truncate records: .* First copy every directory of a-0, b-0 and c-0 from (.*?)\. `
 	if err := o.prints(warning, o.ofAll("data")...)(); err != nil {
 		return err
 	}
@@ -176,11 +176,7 @@ func (o *blackout) rescues() error {
 }
 
 func (o *blackout) findsIn(directory, topic string) error {
-	command := regexp.MustCompile(`kafka-dump-log.sh (.*) "\$segment"`).FindStringSubmatch(read("../../../docs/kafka.md"))
-	if command == nil {
-		return fmt.Errorf("%w: the manual has no command that reads a copy", errNotRead)
-	}
-	dump, err := o.commands.Run(o.release.dumpTool(), append(strings.Fields(command[1]), segmentIn(directory, topic))...)
+	dump, err := o.commands.Run(o.release.dumpTool(), "--print-data-log", "--files", segmentIn(directory, topic))
 	for _, value := range o.acknowledged[topic] {
 		if !strings.Contains(dump, "payload: "+value+"\n") {
 			return errors.Join(err, fmt.Errorf("%w: the copy of %s lacks %s:\n%s", errNotRead, topic, value, o.report))
