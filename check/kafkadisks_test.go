@@ -29,8 +29,8 @@ const firstRow = "partitionsInDoubt.0.replicas.#.[endOffset,stoppedCleanly,metad
 func TestWhatEachReplicaHolds(t *testing.T) {
 	for name, want := range map[string]struct{ row, copies string }{
 		"power-cut":      {`[[40,false,"ISR","most"],[40,false,"ISR","most"],[20,false,"ISR","less"]]`, "data/n1, data/n2 and data/n3"},
-		"lost-tail":      {`[[40,true,"out","less"],[60,true,"ELR","most"],[50,false,"ISR","less"]]`, "data/n2"},
-		"old-disk":       {`[[50,true,"out","most"],[50,true,"out","most"],[20,false,"ISR","less"]]`, "data/n1 and data/n2"},
+		"lost-tail":      {`[[40,true,"out","less"],[60,true,"ELR","most"],[50,false,"ISR","less"]]`, "data/n1, data/n2 and data/n3"},
+		"old-disk":       {`[[50,true,"out","most"],[50,true,"out","most"],[20,false,"ISR","less"]]`, "data/n1, data/n2 and data/n3"},
 		"formatted-disk": {`[[50,true,"out","most"],[50,true,"out","most"],[0,null,"ISR","nothing"]]`, "data/n1 and data/n2"},
 	} {
 		t.Run(name, func(t *testing.T) {

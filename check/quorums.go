@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/find"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
@@ -47,10 +48,17 @@ func takeElections(s *replay.Summary, from *loss.Account) {
 			s.Account.Losses = append(s.Account.Losses, l)
 		}
 	}
+	var newDisks []loss.Election
 	for _, e := range from.Elections {
-		if !slices.ContainsFunc(s.Account.Elections, func(known loss.Election) bool { return known.Of == e.Of && known.Epoch == e.Epoch }) {
-			e.Ref |= inSecond
+		e.Ref |= inSecond
+		isSame := func(known loss.Election) bool { return known.Of == e.Of && known.Epoch == e.Epoch }
+		switch isNewDisk := hidden.HasNewDisk(&e); {
+		case isNewDisk && hidden.HasKeptLog(s.Account, e.Of, e.Epoch): // the records were moved there
+		case isNewDisk: // the brokers' logs take it for an ordinary crash
+			s.Account.Elections, newDisks = slices.DeleteFunc(s.Account.Elections, isSame), append(newDisks, e)
+		case !slices.ContainsFunc(s.Account.Elections, isSame):
 			s.Account.Elections = append(s.Account.Elections, e)
 		}
 	}
+	s.Account.Elections = append(newDisks, s.Account.Elections...)
 }

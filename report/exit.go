@@ -74,7 +74,7 @@ func (r *Report) checksExitCode() int {
 	if a := r.Summary.Account; r.failsOn("loss") && a.Lost() || r.failsOn("committed-loss") && a.LostCommitted() {
 		code = Worse(code, 1)
 	}
-	if (r.failsOn("loss") || r.failsOn("committed-loss")) && r.gaveUpData() {
+	if (r.failsOn("loss") || r.failsOn("committed-loss")) && (r.gaveUpData() || r.leaderWithNewDisk() != nil) {
 		code = Worse(code, 1)
 	}
 	if r.failsOn("hazard") && len(r.Summary.Hazards) > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fatih/color"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
@@ -113,7 +114,19 @@ func (r *Report) uncleanElections() string {
 	if a == nil || len(a.Elections) == 0 || a.Lost() {
 		return ""
 	}
-	return prose.Plural(len(a.Elections), "unclean election") + " may have lost records"
+	count := prose.Plural(len(a.Elections), "unclean election") + " may have lost records"
+	if e := r.leaderWithNewDisk(); e != nil {
+		return fmt.Sprintf("broker %d has led %s with a new disk; %s", e.Leader, e.Of, count)
+	}
+	return count
+}
+
+// leaderWithNewDisk returns the first election of a broker whose disk may have been empty, or nil.
+func (r *Report) leaderWithNewDisk() *loss.Election {
+	if a := r.Summary.Account; a != nil && len(a.Elections) > 0 && hidden.HasNewDisk(&a.Elections[0]) {
+		return &a.Elections[0]
+	}
+	return nil
 }
 
 // dataOutcome says what became of the data. It says "nothing was lost" only if the input could have shown a loss.

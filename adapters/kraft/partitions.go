@@ -2,10 +2,12 @@ package kraft
 
 import (
 	"bytes"
+	"fmt"
 	"strconv"
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
@@ -35,6 +37,7 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 	ok := false
 	if rest, found := after(line, brokerTag); found {
 		ok = stateChange(rest, e)
+		d.followCreation(rest, e)
 	} else if rest, found := after(line, fetcherTag); found {
 		ok = cuts(rest, e)
 	} else if rest, found := after(line, uncleanTag); found {
@@ -52,6 +55,18 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 	a.Server = d.broker(e.Broker)
 	d.broker(e.Leader)
 	return a.Server != spec.Nil
+}
+
+// followCreation marks the first epoch that a process enters for a partition. In Kafka 3, a follower prints its new epoch as the
+// previous one, so only the line that creates the partition shows a restart.
+func (d *decoder) followCreation(line []byte, e *partitions.Event) {
+	key := func(partition string) string { return fmt.Sprint(e.Broker, " ", partition) }
+	if rest, found := after(line, "] Creating new partition "); found {
+		d.created = lists.With(d.created, key(string(valueAt(rest))), true)
+	} else if e.Kind == partitions.Starts && d.created[key(e.Partition)] {
+		e.Restarted = true
+		delete(d.created, key(e.Partition))
+	}
 }
 
 // stateChange decodes a broker starting a leader epoch as leader or follower, staying its leader, or recovering.

@@ -29,14 +29,16 @@ type Row struct {
 type Replica struct {
 	Broker         int32   `json:"broker"`
 	Directory      string  `json:"directory,omitempty"`
-	LastEpoch      *int64  `json:"lastEpoch"` // also nil for an empty log
+	Aside          string  `json:"aside,omitempty"` // see [Log.Aside]
+	LastEpoch      *int64  `json:"lastEpoch"`       // also nil for an empty log
 	EndOffset      *int64  `json:"endOffset"`
 	HighWatermark  *int64  `json:"highWatermark"`
 	StoppedCleanly *bool   `json:"stoppedCleanly"`
 	Metadata       listing `json:"metadata"`
 	Holds          holding `json:"holds"`
 
-	mayLead bool
+	mayLead    bool
+	isLeftover bool // Kafka does not use it: it is set aside, or the partition is no longer assigned to its broker
 }
 
 const unknown = "unknown"
@@ -107,31 +109,26 @@ func (s *survey) add(p *Partitions, isImpaired bool) {
 	s.rows[key] = row
 }
 
+// replicasOf returns a line for each log that was read, and for each replica that was not.
 func (s *survey) replicasOf(p *Partitions) (replicas []Replica) {
-	var logs []*Log
-	var owners []int // for each log, its place among the replicas
-	for _, id := range slices.Sorted(slices.Values(p.Replicas)) {
-		r := Replica{Broker: id, Metadata: p.listingOf(id), Holds: unread, mayLead: s.mayLead(p, id)}
-		read := s.read(p, id)
-		if len(read) == 0 {
-			replicas = append(replicas, r)
-		}
-		for k := range read {
-			logs, owners = append(logs, &read[k]), append(owners, len(replicas))
-			replicas = append(replicas, r)
+	var logs []Log
+	if s.disks != nil {
+		logs = s.disks(p, s.cluster.Brokers)
+	}
+	for _, id := range p.Replicas {
+		if !slices.ContainsFunc(logs, func(log Log) bool { return log.Broker == id && log.Aside == "" }) {
+			replicas = append(replicas, Replica{Broker: id, Metadata: p.listingOf(id), Holds: unread, mayLead: s.mayLead(p, id)})
 		}
 	}
-	for k, log := range logs {
-		replicas[owners[k]].describe(log, logs)
+	for _, log := range logs {
+		r := Replica{Broker: log.Broker, Metadata: p.listingOf(log.Broker)}
+		r.isLeftover = log.Aside != "" || !slices.Contains(p.Replicas, log.Broker)
+		r.mayLead = !r.isLeftover && s.mayLead(p, log.Broker)
+		r.describe(&log, logs)
+		replicas = append(replicas, r)
 	}
+	slices.SortStableFunc(replicas, func(a, b Replica) int { return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Aside, b.Aside)) })
 	return replicas
-}
-
-func (s *survey) read(p *Partitions, id int32) []Log {
-	if s.disks == nil {
-		return nil
-	}
-	return s.disks(p, id, cmp.Or(s.cluster.Brokers[id], &Broker{}).Directories)
 }
 
 // mayLead is false only if the evidence rules it out. It predicts no election.
@@ -147,8 +144,8 @@ func (s *survey) mayLead(p *Partitions, id int32) bool {
 	return p.listingOf(id) != outside
 }
 
-func (r *Replica) describe(log *Log, all []*Log) {
-	r.Directory, r.Holds = log.Directory, log.compare(all)
+func (r *Replica) describe(log *Log, all []Log) {
+	r.Directory, r.Aside, r.Holds = log.Directory, log.Aside, log.compare(all)
 	r.EndOffset, r.HighWatermark = new(log.End), log.High
 	if n := len(log.Epochs); n > 0 {
 		r.LastEpoch = new(int64(log.Epochs[n-1].Number))
@@ -160,6 +157,9 @@ func (r *Replica) describe(log *Log, all []*Log) {
 
 // lacksRecords reports whether the disks show that. Even the longest log may end below its own high watermark.
 func (r Replica) lacksRecords() bool {
+	if r.isLeftover { // it need not have any
+		return false
+	}
 	if r.Holds == most {
 		return r.HighWatermark != nil && *r.EndOffset < *r.HighWatermark
 	}
@@ -168,19 +168,19 @@ func (r Replica) lacksRecords() bool {
 
 func (r Replica) isShort() bool { return r.Holds == less || r.Holds == nothing }
 
-// isWorthCopying reports whether a log has records, and no other one has those and more.
-func (r Replica) isWorthCopying() bool { return r.LastEpoch != nil && !r.isShort() }
+// hasOwnRecords reports whether a log has records, and no other one has those and more.
+func (r Replica) hasOwnRecords() bool { return r.LastEpoch != nil && !r.isShort() }
 
 // endangers reports whether a replica may make others drop records, or drop its own.
 func (r Replica) endangers() bool {
 	if r.isShort() {
 		return r.mayLead
 	}
-	return r.Holds == diverged || r.Holds == damaged
+	return r.Holds == diverged || r.Holds == damaged && !r.isLeftover
 }
 
 func mayTruncate(replicas []Replica) bool {
-	return slices.ContainsFunc(replicas, Replica.endangers) && slices.ContainsFunc(replicas, Replica.isWorthCopying)
+	return slices.ContainsFunc(replicas, Replica.endangers) && slices.ContainsFunc(replicas, Replica.hasOwnRecords)
 }
 
 // gravity orders the rows, since a screen may not hold all.

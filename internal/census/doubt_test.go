@@ -19,7 +19,16 @@ func logOf(broker int32, epochs []int32) Log {
 }
 
 // censusOf returns that of n partitions on the brokers 0, 1 and 2.
-func censusOf(n int, state Partitions, disks Disks) *Census {
+func censusOf(n int, state Partitions, logsOn func(p *Partitions, id int32) []Log) *Census {
+	disks := func(p *Partitions, _ map[int32]*Broker) (logs []Log) {
+		for _, id := range p.Replicas {
+			for _, log := range logsOn(p, id) {
+				log.Broker = id
+				logs = append(logs, log)
+			}
+		}
+		return logs
+	}
 	var all []*Partitions
 	for number := range n {
 		p := state
@@ -57,7 +66,7 @@ func TestTheWarningCoversEveryElection(t *testing.T) {
 		logs := randomLogs(r)
 		state := Partitions{Isr: []int32{0, 1, 2}[:1+r.IntN(3)]}
 		state.Unclean = []Unclean{UncleanOff, UncleanUnknown, UncleanForTopic}[r.IntN(3)]
-		c := censusOf(1, state, func(_ *Partitions, id int32, _ int) []Log { return []Log{logOf(id, logs[id])} })
+		c := censusOf(1, state, func(_ *Partitions, id int32) []Log { return []Log{logOf(id, logs[id])} })
 
 		mayLose := false
 		for id, leader := range logs {
@@ -70,17 +79,12 @@ func TestTheWarningCoversEveryElection(t *testing.T) {
 			require.Empty(t, c.Steps, "seed %d", seed)
 			continue
 		}
-		for _, log := range logs {
-			replicas := c.table.rows[0].Replicas
-			at := slices.IndexFunc(replicas, func(r Replica) bool { return r.isWorthCopying() && isPrefix(log, logs[r.Broker]) })
-			require.NotEqual(t, -1, at, "seed %d: %v", seed, logs)
-			require.Contains(t, c.Steps[0], replicas[at].Directory)
-		}
+		require.Contains(t, c.Steps[0], "every directory of orders-0 from disk0, disk1 and disk2", "seed %d", seed)
 	}
 }
 
 func TestTenThousandPartitionsFitOnAScreen(t *testing.T) {
-	c := censusOf(10_000, Partitions{Isr: []int32{0, 1, 2}}, func(p *Partitions, id int32, _ int) []Log {
+	c := censusOf(10_000, Partitions{Isr: []int32{0, 1, 2}}, func(p *Partitions, id int32) []Log {
 		var log Log
 		log.Append(Epoch{End: int64(p.Names[0].Number + 1 + min(id, 1))})
 		return []Log{log}
@@ -96,7 +100,7 @@ func TestTenThousandPartitionsFitOnAScreen(t *testing.T) {
 }
 
 func TestManyShapesAreCut(t *testing.T) {
-	c := censusOf(1000, Partitions{Isr: []int32{0}}, func(p *Partitions, id int32, _ int) []Log {
+	c := censusOf(1000, Partitions{Isr: []int32{0}}, func(p *Partitions, id int32) []Log {
 		return []Log{logOf(id, randomLogs(rand.New(rand.NewPCG(uint64(p.Names[0].Number), 0)))[id])}
 	})
 	lines, omitted := Cells(c.table)
@@ -105,10 +109,25 @@ func TestManyShapesAreCut(t *testing.T) {
 }
 
 func TestADamagedLogReplacesNoOther(t *testing.T) {
-	c := censusOf(1, Partitions{Isr: []int32{0, 1, 2}}, func(_ *Partitions, id int32, _ int) []Log {
+	c := censusOf(1, Partitions{Isr: []int32{0, 1, 2}}, func(_ *Partitions, id int32) []Log {
 		log := logOf(id, make([]int32, id+1))
 		log.IsDamaged = id == 2
 		return []Log{log}
 	})
-	require.Regexp(t, "a log on broker 2 is damaged.* from disk1 and disk2", Text(c.Steps))
+	require.Regexp(t, "a log on broker 2 is damaged.* from disk0, disk1 and disk2", Text(c.Steps))
+}
+
+func TestAStrayLogMattersOnlyWithRecordsOfItsOwn(t *testing.T) {
+	for _, c := range []struct {
+		stray     []int32
+		isInDoubt bool
+	}{{[]int32{0}, false}, {[]int32{0, 1}, false}, {[]int32{0, 0}, true}, {[]int32{0, 1, 1}, true}} {
+		found := censusOf(1, Partitions{Isr: []int32{0, 1, 2}}, func(_ *Partitions, id int32) []Log {
+			stray := logOf(id, c.stray)
+			stray.Aside = "stray"
+			return []Log{logOf(id, []int32{0, 1}), stray}
+		})
+		require.Equal(t, c.isInDoubt, found.Steps != nil, c.stray)
+		require.Equal(t, c.isInDoubt, Rows(found.table) != nil, c.stray)
+	}
 }

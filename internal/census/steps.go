@@ -49,7 +49,7 @@ func Warning(t Table) string {
 // Steps returns those for the partitions in doubt, each without a final period.
 func Steps(t Table) (steps []string) {
 	if rows := t.endangered(); rows != nil {
-		steps = append(steps, "a start may truncate records: "+dangers(rows)+". "+whatToCopy(rows))
+		steps = append(steps, "a start may truncate records: "+dangers(rows)+". "+copyAll(t.rows))
 	}
 	isUnread := func(r Replica) bool { return r.Holds == unread }
 	if rows, ids := having(t.rows, isUnread); rows != nil {
@@ -87,17 +87,20 @@ func dangers(rows []*Row) string {
 	return strings.Join(clauses, "; ")
 }
 
-// whatToCopy names directories that together have every record which was read of some rows.
-func whatToCopy(rows []*Row) string {
+// copyAll names every log directory that has one of the partitions in doubt. It does not choose, since a shorter log may have records
+// that retention or compaction has removed from a longer one.
+func copyAll(rows []*Row) string {
 	directories := map[string]bool{}
 	for _, row := range rows {
-		for _, r := range lists.Filter(row.Replicas, Replica.isWorthCopying) {
-			directories[r.Directory] = true
+		for _, r := range row.Replicas {
+			if r.Holds != unread && r.Holds != nothing {
+				directories[r.Directory] = true
+			}
 		}
 	}
 	what := prose.List(slices.Sorted(maps.Keys(directories)))
 	if some := partitionsOf(rows); some.Count <= Named {
-		what = some.choose("the directory ", "the directories ") + some.list() + " from " + what
+		what = "every directory of " + some.list() + " from " + what
 	}
 	return "First copy " + what + ". `tracecheck help kafka` says how to get records out of the copy"
 }
@@ -106,7 +109,7 @@ func whatToCopy(rows []*Row) string {
 func uncleanExample(rows []*Row) string {
 	for _, row := range rows {
 		var listed, stale []string
-		for _, r := range row.Replicas {
+		for _, r := range lists.Filter(row.Replicas, func(r Replica) bool { return !r.isLeftover }) {
 			if name := fmt.Sprint("broker ", r.Broker); r.Metadata == outside {
 				stale = append(stale, name)
 			} else {

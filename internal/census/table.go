@@ -3,7 +3,7 @@ package census
 import (
 	"fmt"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -56,7 +56,7 @@ func (row *Row) state() string {
 // shape is equal for rows that differ only in the values of their numbers.
 func (row *Row) shape() (key string) {
 	for _, r := range row.Replicas {
-		key += fmt.Sprintln(r.Broker, r.LastEpoch == nil, r.HighWatermark == nil, r.cleanStop(), r.Metadata, r.Holds, r.lacksRecords())
+		key += fmt.Sprintln(r.Broker, r.Aside, r.LastEpoch == nil, r.HighWatermark == nil, r.cleanStop(), r.Metadata, r.Holds, r.lacksRecords())
 	}
 	return key
 }
@@ -69,7 +69,7 @@ func cellsOf(alike ...Replica) []string {
 		epoch = "none"
 	}
 	return []string{
-		strconv.Itoa(int(first.Broker)),
+		strings.TrimSpace(fmt.Sprint(first.Broker, " ", first.Aside)),
 		epoch,
 		span(alike, func(r Replica) *int64 { return r.EndOffset }),
 		span(alike, func(r Replica) *int64 { return r.HighWatermark }),

@@ -2,6 +2,12 @@
 // field under an unexported alias, so only the functions here reach it.
 package hidden
 
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/lists"
+)
+
 // LossMark says that a breach proves a loss of data, for rules of which only some breaches do.
 type LossMark struct{ provesLoss bool }
 
@@ -42,3 +48,21 @@ func SetNewDisk(e election, isNew bool) { e.newDisk().hasNewDisk = isNew }
 
 // HasNewDisk returns the [NewDiskMark] of an election.
 func HasNewDisk(e election) bool { return e.newDisk().hasNewDisk }
+
+// KeptLogs has the leaders that have logged, after a restart, that they begin their epoch with records. Such a disk is not empty.
+type KeptLogs struct{ epochs map[string][]uint64 } // by partition
+
+func (k *KeptLogs) kept() *KeptLogs { return k }
+
+type account interface{ kept() *KeptLogs }
+
+// AddKeptLog adds to the [KeptLogs] of an account.
+func AddKeptLog(a account, partition string, epoch uint64) {
+	k := a.kept()
+	k.epochs = lists.With(k.epochs, partition, append(k.epochs[partition], epoch))
+}
+
+// HasKeptLog reports whether the leader of an epoch is among the [KeptLogs] of an account.
+func HasKeptLog(a account, partition string, epoch uint64) bool {
+	return slices.Contains(a.kept().epochs[partition], epoch)
+}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -43,10 +44,14 @@ type Account struct {
 	Compared  int    // how many partitions have copies on several brokers
 	Leaders   bool   // the lines show who leads partitions, so they would show a change
 	Losses    []Loss
-	Elections []Election // the unclean ones; those with Holders come first
+	Elections []Election // the unclean ones; first those of a leader with a new disk, then those with Holders
 	Clients   *Clients   // nil without histories
 	Unknown   []string   // open questions, and which files would answer them
+
+	keptLogs
 }
+
+type keptLogs = hidden.KeptLogs
 
 // Election is an unclean election: a broker became leader of a partition although it was not in sync, or although it has
 // crashed since. It proves no loss.
@@ -62,7 +67,11 @@ type Election struct {
 	Message string   // whole sentences, without position
 	Ref     spec.Ref // the first line that shows it
 	Time    string   // as that line prints it; empty if it has none
+
+	newDiskMark
 }
+
+type newDiskMark = hidden.NewDiskMark
 
 // Rescue says how to save the records that unclean elections have put at risk. It is empty if it is too late for all.
 func Rescue(elections ...Election) string {

@@ -28,6 +28,9 @@ func (m *Image) findEmptied(id int32, was, b *broker) {
 			// No record would show when a follower has caught up that stays in the ISR.
 			staysInIsr := len(p.isr.List) > 1 && slices.Contains(p.isr.List, id)
 			switch {
+			case p.isEmptied(id) && staysInIsr:
+				m.save(p)
+				p.emptied = lists.Filter(p.emptied, func(r replica) bool { return r.broker != id })
 			case p.isEmptied(id): // its old directory may be back
 				m.save(p)
 				p.emptied = lists.Filter(p.emptied, isAway)
@@ -73,4 +76,24 @@ func (p *partition) watchEmptied(r *Record) {
 		joinsIsr := slices.Contains(r.Isr.List, e.broker) && !slices.Contains(p.isr.List, e.broker)
 		return e.broker != r.Leader && e.broker != p.emptiedLeader(r) && !joinsIsr
 	})
+}
+
+// watchMoves follows the directories in a change of p that is yet to be applied. A broker that returns within its old session reports
+// the replicas on its new disk before it may register with that disk.
+func (m *Image) watchMoves(p *partition, r *Record) {
+	if r.Replicas.Known { // a reassignment moves nothing between the disks of a broker
+		return
+	}
+	moved := partition{replicas: p.replicas, directories: r.Directories}
+	for _, id := range p.replicas.List {
+		was, wasKnown := p.replicaOn(id)
+		now, isKnown := moved.replicaOn(id)
+		switch b := m.brokers[id]; {
+		case !wasKnown, !isKnown, now == was, b == nil:
+		case p.isEmptied(id): // it may be back in its old directory
+			p.emptied = lists.Filter(p.emptied, func(e replica) bool { return e != now })
+		case len(b.directories) > 0 && !slices.Contains(b.directories, now.directory):
+			p.emptied = append(p.emptied, was)
+		}
+	}
 }

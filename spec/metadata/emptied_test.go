@@ -16,21 +16,25 @@ func TestAReplicaIsABrokerAndADirectory(t *testing.T) {
 		`
 		registers = "6 RegisterBroker 1 epoch=6 incarnation=c dirs="
 		wiped     = registers + "12,11\n7 PartitionChange A-0 dirs=12,20\n"
+		early     = "5 PartitionChange A-0 dirs=12,20\n"
 		fails     = "5 BrokerRegistrationChange 1 epoch=1 dirs=11\n"
 	)
 	for name, c := range map[string]struct {
 		records string
 		isLoss  bool
 	}{
-		"a new disk":                   {wiped, true},
-		"a failed disk is taken out":   {fails + registers + "11", true},
-		"a second restart":             {wiped + "8 RegisterBroker 1 epoch=8 incarnation=d dirs=12,11", true},
-		"a failed disk is repaired":    {fails + registers + "10,11", false},
-		"another disk is replaced":     {registers + "10,12", false},
-		"the old disk returns":         {wiped + "8 RegisterBroker 1 epoch=8 incarnation=d dirs=10,11", false},
-		"the replica was moved before": {"5 PartitionChange A-0 dirs=11,20\n" + registers + "11", false},
-		"its directory is unassigned":  {"5 PartitionChange A-0 dirs=1,20\n" + registers + "10,12", false},
-		"it has caught up":             {"5 PartitionChange A-0 isr=2 leader=2\n" + wiped + "8 PartitionChange A-0 isr=1,2\n9 PartitionChange A-0 isr=1 leader=none", false},
+		"a new disk":                             {wiped, true},
+		"a failed disk is taken out":             {fails + registers + "11", true},
+		"a new disk before its registration":     {early + registers + "12,11", true},
+		"a further disk before its registration": {early + registers + "10,11,12", false},
+		"a second broker with that id has gone":  {early + registers + "10,11\n7 PartitionChange A-0 dirs=10,20", false},
+		"a second restart":                       {wiped + "8 RegisterBroker 1 epoch=8 incarnation=d dirs=12,11", true},
+		"a failed disk is repaired":              {fails + registers + "10,11", false},
+		"another disk is replaced":               {registers + "10,12", false},
+		"the old disk returns":                   {wiped + "8 RegisterBroker 1 epoch=8 incarnation=d dirs=10,11", false},
+		"the replica was moved before":           {"5 PartitionChange A-0 dirs=11,20\n" + registers + "11", false},
+		"its directory is unassigned":            {"5 PartitionChange A-0 dirs=1,20\n" + registers + "10,12", false},
+		"it has caught up":                       {"5 PartitionChange A-0 isr=2 leader=2\n" + wiped + "8 PartitionChange A-0 isr=1,2\n9 PartitionChange A-0 isr=1 leader=none", false},
 	} {
 		talk := begin(t, true)
 		talk.play(name, given+c.records)

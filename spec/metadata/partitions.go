@@ -72,6 +72,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	m.index.remove(t, p)
 	p.watchElections(r, t.name)
 	p.watchEmptied(r)
+	m.watchMoves(p, r)
 	p.watchLeader(r, m.markOf(r, ref))
 	before, now := p.ref, &m.current.merged
 	now.merge(p, r)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -118,6 +119,7 @@ func (p *partition) describe(e *election, losses []*gone) loss.Election {
 		}
 	}
 	winnerStatus := p.winnerStatus(e)
+	hidden.SetNewDisk(&said, winnerStatus == emptied && !p.leadership(e.epoch).hasKeptLog())
 	said.Message = p.headline(e, winnerStatus)
 	switch {
 	case said.Holders != nil:
@@ -140,7 +142,8 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 	}
 	switch s {
 	case emptied:
-		return fmt.Sprintf("records of %s may be lost: %s with a new log directory, and only that disk shows whether they were moved there", p.name, became)
+		return fmt.Sprintf("records of %s may be lost: %s with a new log directory, and only that disk of broker %d shows whether they were moved there",
+			p.name, became, e.leader)
 	case lastInSync:
 		return fmt.Sprintf("%s waited for a member of its last ISR: %s after a crash. "+
 			"Kafka counts that as an unclean election, because a crash may cost the end of a log", p.name, became)
@@ -165,9 +168,30 @@ func (l *Ledger) ExcuseMoves(hasKept func(partition, topic string, leader int, e
 	}
 }
 
-// urgentFirst sorts elections: those whose records can still be saved come first, and otherwise the earlier ones.
+// hasKeptLog reports whether a broker has restarted, and then begun to lead with records. l may be nil. The first line of a process does
+// not show that, since it may repeat an epoch that began long before.
+func (l *leadership) hasKeptLog() bool { return l.hasLineOfRestart() && l.restart != 0 && l.start > 0 }
+
+// listKeptLogs lets an account of the brokers' logs refute what one of the metadata suspects.
+func (p *partition) listKeptLogs(a *loss.Account) {
+	for i := range p.leaders {
+		if l := &p.leaders[i]; l.hasKeptLog() {
+			hidden.AddKeptLog(a, p.name, l.epoch)
+		}
+	}
+}
+
+// urgentFirst sorts elections by their harm, and otherwise by their time.
 func urgentFirst(a, b loss.Election) int {
-	return cmp.Or(cmp.Compare(min(len(b.Holders), 1), min(len(a.Holders), 1)), cmp.Compare(a.Ref, b.Ref))
+	return cmp.Or(cmp.Compare(urgency(&b), urgency(&a)), cmp.Compare(a.Ref, b.Ref))
+}
+
+// urgency is highest if all records may be gone. Next come those that can still be saved.
+func urgency(e *loss.Election) int {
+	if hidden.HasNewDisk(e) {
+		return 2
+	}
+	return min(len(e.Holders), 1)
 }
 
 // capital begins "broker 2" with a capital.

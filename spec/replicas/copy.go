@@ -1,5 +1,10 @@
 package replicas
 
+import (
+	"github.com/tracecheck/tracecheck/internal/census"
+	"github.com/tracecheck/tracecheck/internal/lists"
+)
+
 // Copy is what one broker has of a partition.
 type Copy struct {
 	Name   string // "broker 3"
@@ -73,26 +78,27 @@ type Departure struct {
 	High         int64 // the high watermark of the copy
 }
 
-// departures compares each copy with the one of the highest epoch, as a follower does when it asks a leader where an epoch
-// ends (KIP-101).
+// departures compares each copy with the one of the highest epoch.
 func (p *Partition) departures(latest int) (all []Departure) {
 	for k, c := range p.Copies {
 		if k == latest || !c.begun {
 			continue
 		}
-		for _, own := range c.epochs {
-			// If epoch 4 ends at 100 here and the leader's next epoch starts at 90, this copy diverges at 90.
-			next, found := p.Copies[latest].after(own.Epoch)
-			if !found || next.Start >= own.end || own.Epoch < 0 { // the old message formats have no epoch
-				continue
-			}
-			if from := max(next.Start, own.Start); from >= c.Start {
-				all = append(all, Departure{Copy: k, Leader: p.witness(latest, c.Broker, own.Epoch, next), From: from, To: c.end(), Epoch: own.Epoch, Last: c.last.Epoch, Next: next.Epoch, High: c.High})
-			}
-			break
+		own, next, departs := c.log().DepartureFrom(p.Copies[latest].log())
+		if from := max(next.Start, own.Start); departs && from >= c.Start {
+			all = append(all, Departure{
+				Copy: k, Leader: p.witness(latest, c.Broker, own.Number, next), From: from, To: c.end(),
+				Epoch: own.Number, Last: c.last.Epoch, Next: next.Number, High: c.High,
+			})
 		}
 	}
 	return all
+}
+
+// log returns the epochs of a copy.
+func (c *Copy) log() *census.Log {
+	convert := func(e Epoch) census.Epoch { return census.Epoch{Number: e.Epoch, Start: e.Start, End: e.end} }
+	return &census.Log{Listed: lists.Map(c.Listed, convert), Epochs: lists.Map(c.epochs, convert)}
 }
 
 // latest returns the copy with the highest leader epoch, and among those the longest; -1 if there is none.
@@ -107,9 +113,9 @@ func (p *Partition) latest() (latest int) {
 }
 
 // witness returns a copy on another broker that agrees on where epoch next begins, or else latest.
-func (p *Partition) witness(latest int, broker string, epoch int32, next Epoch) int {
+func (p *Partition) witness(latest int, broker string, epoch int32, next census.Epoch) int {
 	for k, c := range p.Copies {
-		if after, found := c.after(epoch); found && after == next && c.Broker != broker {
+		if after, found := c.log().EpochAfter(epoch); found && after == next && c.Broker != broker {
 			return k
 		}
 	}
@@ -130,18 +136,6 @@ func (c *Copy) lastEpoch() (last int32) {
 		}
 	}
 	return last
-}
-
-// after returns the first epoch after one that a copy knows.
-func (c *Copy) after(epoch int32) (next Epoch, found bool) {
-	for _, list := range [][]Epoch{c.Listed, c.epochs} {
-		for _, e := range list {
-			if e.Epoch > epoch && (!found || e.Epoch < next.Epoch || e.Epoch == next.Epoch && e.Start < next.Start) {
-				next, found = e, true
-			}
-		}
-	}
-	return next, found
 }
 
 // Forget says that some batches of a copy are missing or unreadable. No rule looks across the gap.

@@ -34,8 +34,8 @@ func (d *Driver) disks() census.Disks {
 		return nil
 	}
 	names := d.trace.userNames()
-	return func(p *census.Partitions, broker int32, directories int) []census.Log {
-		logs := d.trace.replicas.Logs(p, broker, directories)
+	return func(p *census.Partitions, brokers map[int32]*census.Broker) []census.Log {
+		logs := d.trace.replicas.Logs(p, brokers)
 		for k := range logs {
 			logs[k].Directory = names.In(logs[k].Directory)
 		}

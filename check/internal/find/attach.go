@@ -21,7 +21,7 @@ func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []
 		switch {
 		case p == "-" || isAddress(p) || err != nil || metadatalog.Is(p):
 			rest = append(rest, p)
-		case info.IsDir() && logdir.Is(p):
+		case info.IsDir() && (logdir.Is(p) || kafka.IsAside(p)):
 			above := filepath.Join(p, "..")
 			if dirs[above] == nil {
 				dirs[above] = logdir.Open(above)

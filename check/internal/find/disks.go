@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
@@ -120,7 +121,7 @@ func (t *Trace) disk(node string) *metadatalog.Folder {
 
 // IsPartition reports whether a folder is read as one unit: a Kafka metadata log, a partition, or a disk that has neither.
 func IsPartition(path string) bool {
-	return metadatalog.Is(path) || logdir.Is(path) || isFormatted(path)
+	return metadatalog.Is(path) || logdir.Is(path) || kafka.IsAside(path) || isFormatted(path)
 }
 
 // wasRemovedByBroker reports whether something that was listed in a broker's log directory is gone, as after a topic is deleted.

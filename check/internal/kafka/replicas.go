@@ -23,7 +23,11 @@ type held struct {
 func (r *copyReader) held() held {
 	log, dir := r.log, r.part.Dir
 	log.Directory, log.StoppedCleanly, log.IsDamaged = dir.Path, dir.Clean, r.damaged != nil
-	if high, isKnown := dir.High[r.part.Name]; isKnown {
+	log.Broker, log.Aside = int32(broker(r.part)), asideOf(r.part.Path)
+	for _, e := range r.judge.Copies[r.number].Listed {
+		log.Listed = append(log.Listed, census.Epoch{Number: e.Epoch, Start: e.Start})
+	}
+	if high, isKnown := dir.High[r.part.Name]; isKnown && log.Aside != "stray" { // the checkpoint lists no stray log
 		log.High = &high
 	}
 	if log.Epochs == nil && len(r.part.Segments) > 0 { // retention leaves an empty segment at the end offset
@@ -37,44 +41,61 @@ func isReplica(part *logdir.Partition) bool {
 	return part.Whole && !part.Printed && broker(part) >= 0
 }
 
-// named returns the copies of a partition, without those of another topic that once had its name.
-func (d *Data) named(name, topic string) (found []*copies) {
-	at, _ := slices.BinarySearchFunc(d.all, name, func(c *copies, name string) int { return cmp.Compare(c.name, name) })
-	for ; at < len(d.all) && d.all[at].name == name; at++ {
-		if c := d.all[at]; c.topic == topic || c.topic == "" { // a crash may cost the file with the id
-			found = append(found, c)
-		}
+// ofName returns the copies of a partition, and those of any other topic that once had its name.
+func ofName(all []*copies, name string) (found []*copies) {
+	at, _ := slices.BinarySearchFunc(all, name, func(c *copies, name string) int { return cmp.Compare(c.name, name) })
+	for ; at < len(all) && all[at].name == name; at++ {
+		found = append(found, all[at])
 	}
 	return found
 }
 
-// heldBy returns a broker's logs among some copies.
-func (d *Data) heldBy(id int, all ...*copies) (logs []held) {
+// ofTopic returns those of some copies that may have a topic id. A crash may cost the file with it.
+func ofTopic(all []*copies, topic string) []*copies {
+	return lists.Filter(all, func(c *copies) bool { return c.topic == topic || c.topic == "" })
+}
+
+// heldIn returns the brokers' logs among some copies.
+func (d *Data) heldIn(all ...*copies) (logs []census.Log) {
 	for _, c := range all {
-		if c.logs.Load() == nil { // the trace of the brokers' logs checks them, and has not yet come so far
+		if c.logs.Load() == nil { // they are set aside, or the trace of the brokers' logs checks them and has not yet come so far
 			c.scanCurrent(d.known)
 		}
-		logs = append(logs, lists.Filter(*c.logs.Load(), func(h held) bool { return isReplica(h.part) && broker(h.part) == id })...)
+		for _, h := range *c.logs.Load() {
+			if isReplica(h.part) {
+				logs = append(logs, h.Log)
+			}
+		}
 	}
 	return logs
 }
 
 // Logs is a [census.Disks].
-func (d *Data) Logs(p *census.Partitions, id int32, directories int) []census.Log {
+func (d *Data) Logs(p *census.Partitions, brokers map[int32]*census.Broker) []census.Log {
 	name := p.Names[0].String()
-	if logs := d.heldBy(int(id), d.named(name, p.TopicID)...); logs != nil {
-		return lists.Map(logs, func(h held) census.Log { return h.Log })
+	namesakes := slices.Concat(ofName(d.all, name), ofName(d.aside, name))
+	logs := d.heldIn(ofTopic(namesakes, p.TopicID)...)
+	for _, id := range p.Replicas {
+		isItsReplica := func(log census.Log) bool { return log.Broker == id && log.Aside == "" }
+		read, registered := d.directories[strconv.Itoa(int(id))], cmp.Or(brokers[id], &census.Broker{}).Directories
+		if slices.ContainsFunc(logs, isItsReplica) || len(read) < max(registered, 1) {
+			continue
+		}
+		if !slices.ContainsFunc(read, func(dir *logdir.Dir) bool { return wasLeftOut(dir, name, d.heldIn(namesakes...)) }) {
+			logs = append(logs, census.Log{Broker: id, Directory: read[0].Path, IsMissing: true})
+		}
 	}
-	wasLeftOut := func(dir *logdir.Dir) bool {
-		_, isListed := dir.High[name]
-		_, err := os.Stat(filepath.Join(dir.Path, name))
-		return isListed || !os.IsNotExist(err)
+	return logs
+}
+
+// wasLeftOut reports whether a log directory has or lists a partition that is not among the logs which were read under its name.
+func wasLeftOut(dir *logdir.Dir, name string, read []census.Log) bool {
+	if slices.ContainsFunc(read, func(log census.Log) bool { return log.Directory == dir.Path && log.Aside != "stray" }) {
+		return false
 	}
-	read := d.directories[strconv.Itoa(int(id))]
-	if len(read) < max(directories, 1) || slices.ContainsFunc(read, wasLeftOut) {
-		return nil
-	}
-	return []census.Log{{Directory: read[0].Path, IsMissing: true}}
+	_, isListed := dir.High[name]
+	_, err := os.Stat(filepath.Join(dir.Path, name))
+	return isListed || !os.IsNotExist(err)
 }
 
 func (d *Data) addDirectory(dir *logdir.Dir) {
@@ -106,12 +127,13 @@ func (d *Data) Partitions(yield func(*census.Partitions) bool) {
 // HasKept reports whether an eligible replica began to lead an epoch with older records on its disk.
 func (d *Data) HasKept(partition, topic string, leader int, epoch uint64) bool {
 	wasEligible := func(e election) bool { return e.epoch == epoch && slices.Contains(e.eligible, leader) }
-	spansElection := func(h held) bool {
-		hasLed := false // a copy of the old disk has the records too
-		h.part.Epochs(func(listed, _ int64) { hasLed = hasLed || uint64(listed) >= epoch })
-		return hasLed && len(h.Epochs) > 0 && int64(h.Epochs[0].Number) < int64(epoch)
+	spansElection := func(log census.Log) bool {
+		// A copy of the old disk has the records too, but has not led.
+		hasLed := slices.ContainsFunc(log.Listed, func(e census.Epoch) bool { return uint64(e.Number) >= epoch })
+		hasOlderRecords := len(log.Epochs) > 0 && int64(log.Epochs[0].Number) < int64(epoch)
+		return int(log.Broker) == leader && hasLed && hasOlderRecords
 	}
-	return slices.ContainsFunc(d.named(partition, topic), func(c *copies) bool {
-		return slices.ContainsFunc(d.known.elections[c.key()], wasEligible) && slices.ContainsFunc(d.heldBy(leader, c), spansElection)
+	return slices.ContainsFunc(ofTopic(ofName(d.all, partition), topic), func(c *copies) bool {
+		return slices.ContainsFunc(d.known.elections[c.key()], wasEligible) && slices.ContainsFunc(d.heldIn(c), spansElection)
 	})
 }

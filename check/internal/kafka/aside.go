@@ -1,0 +1,45 @@
+package kafka
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+)
+
+// This file finds the folders that a broker keeps beside its replicas. A future one is being filled by a move between its disks, and a
+// stray one is no longer assigned to it. No rule judges them, but they may have the only copy of some records.
+
+var asideName = regexp.MustCompile(`^(.+-\d+)(?:\.[0-9a-f]{32})?-(future|stray)$`)
+
+// IsAside reports whether a path is such a folder.
+func IsAside(path string) bool {
+	if asideOf(path) == "" {
+		return false
+	}
+	_, err := os.Stat(filepath.Join(path, "partition.metadata"))
+	return err == nil
+}
+
+// asideOf returns "future", "stray" or "".
+func asideOf(path string) string {
+	if m := asideName.FindStringSubmatch(filepath.Base(path)); m != nil {
+		return m[2]
+	}
+	return ""
+}
+
+// splitAside separates such folders from the replicas, and gives them the names of their partitions.
+func splitAside(parts []*logdir.Partition) (replicas, aside []*logdir.Partition) {
+	for _, part := range parts {
+		if m := asideName.FindStringSubmatch(part.Name); m != nil {
+			renamed := *part
+			renamed.Name = m[1]
+			aside = append(aside, &renamed)
+		} else {
+			replicas = append(replicas, part)
+		}
+	}
+	return replicas, aside
+}
