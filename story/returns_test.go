@@ -74,7 +74,7 @@ func TestAGroupWithoutQuorum(t *testing.T) {
 
 func TestATermRisesFromTheFirstKnownOne(t *testing.T) {
 	_, summary := checkRecorded(t, "testdata/present/synthetic-campaigns.log.gz", "")
-	require.Contains(t, summary, "rose from 8120 to 8124")
+	require.Contains(t, summary, "rose from 8119 to 8123", "each line names the term that it proposes")
 }
 
 // TestALeaderShowsAReturnInEachLayout: no other line need show that a restarted follower of hashicorp/raft is back.
