@@ -31,7 +31,8 @@ func (b *beginningOfRun) hasSeenCampaign() bool { return b.firstCampaign != 0 }
 func (t *trial) watchBeginning(a *spec.Action, isFirst bool) {
 	b, state := &t.beginning, &a.After
 	isInitial := isInitialState(state)
-	if !b.hasStates {
+	isIdleJoiner := isInitial && t.group.Voters != 0 && !t.group.ConfigOf(t.group.Voters).IsVoter(a.Server) // it may start at any time
+	if !b.hasStates && !isIdleJoiner {
 		b.hasStates, b.mayBeUnderWay = true, isFirst && !isInitial
 	}
 	hasKnownOrigin := !isFirst || isInitial || campaignsFromTermOne(state) // the state before this one is recorded, or is the empty one

@@ -48,7 +48,7 @@ var rewrites = []rewriting{
 		e["command"] = pick[any](r, state{"op": e["command"]}, "00ff", nil)
 	})},
 	{name: "short tails", law: showsLess, applies: (*run).hasIndexes, change: inLogs(func(_ *run, log []any) []any { return log[len(log)-1:] })},
-	{name: "only the end of the log", law: showsLess, applies: (*run).hasIndexes, change: inStates(showOnlyEnd)},
+	{name: "only the end of the log", law: allowed, applies: (*run).hasIndexes, change: inStates(showOnlyEnd)},
 	{name: "unreadable entries", law: showsLess, change: inLogs(func(r *run, log []any) []any {
 		if r.IntN(4) == 0 {
 			log[r.IntN(len(log))] = []any{true}
