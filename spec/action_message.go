@@ -92,3 +92,11 @@ func (m *Message) mayRefuse() bool {
 	}
 	return false
 }
+
+// refuses reports whether m is an answer that is shown to refuse.
+func (m *Message) refuses() bool { return m.Has&MsgSuccess != 0 && !m.Success }
+
+// isFromLeader reports whether m is a request that only a leader sends.
+func (m *Message) isFromLeader() bool {
+	return m.Type == AppendEntriesRequest || m.Type == HeartbeatRequest || m.Type == InstallSnapshotRequest
+}

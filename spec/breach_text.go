@@ -40,6 +40,14 @@ func (m *Machine) broken(r *Rule, s *server) *Breach {
 // endChecks accepts the other claims of a line that has broken a rule, unless the user will not see that breach.
 func (m *Machine) endChecks(ruleID string) { m.lineHasFinding = m.lineHasFinding || !m.Hidden[ruleID] }
 
+// breaksIf is [Machine.breaks] for a rule that applies only to some lines. For the others it counts nothing.
+func (m *Machine) breaksIf(applies bool, r *Rule, s *server, t Truth) *Breach {
+	if !applies {
+		return nil
+	}
+	return m.breaks(r, s, t)
+}
+
 // isFaulty reports whether the line has broken a rule, even a hidden one.
 func (m *Machine) isFaulty() bool { return m.lineHasFinding || len(m.Breaches) > 0 }
 
@@ -56,7 +64,7 @@ func (m *Machine) Behind(b *Breach, f Field) {
 	s := m.server(b.Server)
 	switch f {
 	case FieldRole:
-		m.because(b, s.rolesBy, "")
+		m.because(b, s.role.by, "")
 	case FieldTerm, FieldMessageTerm:
 		m.because(b, s.term.Lo.By, sprintf("term %d", s.term.Lo.N))
 		if s.term.Lo.By.Ref == m.ref { // it has just changed; what was known before?

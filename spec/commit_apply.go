@@ -15,14 +15,14 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	case a.Before.Has&HasCommit != 0 && !stepMayCommit, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
 		return Fails // this very line shows it
 	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
-	case n <= s.commit.Hi.N, m.mayHaveUnseenRequest(s), s.roles.has(Leader) && m.mayCount(s, n) != Fails:
+	case n <= s.commit.Hi.N, m.mayHaveUnseenRequest(s), s.role.possible.has(Leader) && m.mayCount(s, n) != Fails:
 		return Unknown
 	}
 	return Fails
 }
 
-// checkRestsOnCommit checks a step that requires s to have committed everything up to n.
-func (m *Machine) checkRestsOnCommit(s *server, n uint64, rule *Rule) {
+// claimRestsOnCommit checks a step that requires s to have committed everything up to n.
+func (m *Machine) claimRestsOnCommit(s *server, n uint64, rule *Rule) {
 	// The state machine and the snapshot may survive a restart that resets the commit index.
 	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
@@ -32,18 +32,18 @@ func (m *Machine) checkRestsOnCommit(s *server, n uint64, rule *Rule) {
 	case m.mayBeCommitted(s, n) == Fails:
 		m.reportUnexplainedCommit(s, n, rule)
 	default:
-		m.checkCommitsAtLeast(s, n, rule)
+		m.claimCommitsAtLeast(s, n, rule)
 	}
 }
 
 // committedBeforeRestart reports whether s may have committed n before its last restart, and not again since. A restart
 // may reset the commit index to 0, while the state machine or the snapshot still has entry n.
 func (s *server) committedBeforeRestart(n uint64) bool {
-	if n <= s.commit.Lo.N || s.commitBeforeRestart == Any {
+	if n <= s.commit.Lo.N || s.commit.beforeRestart == Any {
 		return false
 	}
 	mayBeApplied := n <= s.applied.Lo.N || s.applied.open()
-	return n <= s.commitBeforeRestart && mayBeApplied
+	return n <= s.commit.beforeRestart && mayBeApplied
 }
 
 // apply replays the application of an entry to the state machine.
@@ -51,7 +51,7 @@ func (m *Machine) apply(s *server, a *Action) {
 	if a.Index == 0 {
 		return
 	}
-	m.checkRestsOnCommit(s, a.Index, ApplyCommitted)
+	m.claimRestsOnCommit(s, a.Index, ApplyCommitted)
 	m.checkInOrder(s, a.Index)
 	// Find out which entry this is, so that it can be compared with what others apply at that index. Use the term on the
 	// line, or else the server's log.
@@ -79,7 +79,7 @@ func (m *Machine) apply(s *server, a *Action) {
 	if a.HasHash {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
 	}
-	s.applied = exactly(a.Index, m.by)
+	s.applied.between(a.Index, a.Index, m.by)
 	s.applied.upTo(s.snapshot.pendingIndex.N, s.snapshot.pendingIndex.By) // it may load a received snapshot at any time
 }
 
@@ -116,7 +116,7 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 	// After entry 7 comes 8. If only commands are shown, 9 is fine too: 8 may have been a no-op.
 	truth := Is(n > s.applied.Lo.N && (n <= s.applied.Hi.N+1 || m.Group.Profile.AppliesCommandsOnly))
 	// A snapshot skips entries. Only a trace that shows snapshots or receipts rules one out.
-	if s.applied.open() || n > s.applied.Hi.N+1 && m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 {
+	if s.applied.open() || n > s.applied.Hi.N+1 && m.missing.byDesign(ShowsSnapshots|ShowsReceives) {
 		truth = Unknown
 	}
 	if b := m.breaks(ApplyInOrder, s, truth); b != nil {
@@ -131,7 +131,7 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 // it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
 	if c := &m.action.After; m.lineIsState && c.Has&HasSnapshot != 0 {
-		return n <= c.SnapshotIndex && (n <= m.MaxCommit || !m.isOrderedRun()) // unless lines are in order, the leader's commit may show later
+		return n <= c.SnapshotIndex && (n <= m.MaxCommit || m.missing.causes) // unless lines are in order, the leader's commit may show later
 	}
 	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
 }
@@ -142,12 +142,12 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	switch {
 	case n <= s.commit.Lo.N: // it is known to be committed
 	case m.mayHaveForgottenCommit(s, n):
-		s.commitBeforeRestart = n
+		s.commit.recallBeforeRestart(n)
 		m.decide(ApplyCommitted, Unknown)
 	case m.mayHaveLoadedSnapshot(s, n):
 		m.decide(ApplyCommitted, Unknown)
 	default:
-		m.checkRestsOnCommit(s, n, ApplyCommitted)
+		m.claimRestsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
 	s.applied.upTo(s.snapshot.pendingIndex.N, s.snapshot.pendingIndex.By) // it may load a received snapshot at any time
@@ -159,8 +159,8 @@ func (m *Machine) mayHaveForgottenCommit(s *server, n uint64) bool {
 	if m.action.Kind == Apply || n <= s.commit.Lo.N {
 		return false
 	}
-	anyStateOnDisk := s.applied.open() && s.commitBeforeRestart == Any // as before its first line, or after lost lines
-	return anyStateOnDisk || !m.believes(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
+	anyStateOnDisk := s.applied.open() && s.commit.beforeRestart == Any // as before its first line, or after lost lines
+	return anyStateOnDisk || m.missing.linesOf(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
 }
 
 // checkKeepsApplied checks that lastApplied does not fall to n. what describes the step for the message.
@@ -182,7 +182,7 @@ func (m *Machine) replayClientReply(s *server, a *Action) {
 		m.checkRepliesBeforeCommit(s, a.Index)
 		return
 	}
-	m.checkRestsOnCommit(s, a.Index, AckImpliesCommitted)
+	m.claimRestsOnCommit(s, a.Index, AckImpliesCommitted)
 	m.reads.acknowledged.raise(a.Index, m.by)
 	if a.Term != 0 {
 		t := Tip{a.Index, m.Lineage.Find(a.Term)}
@@ -233,8 +233,8 @@ func (m *Machine) checkAfterOwnCommit(s *server, rule *Rule, what string) {
 func (s *server) commitLeftOpen() bool {
 	by := s.commit.Hi.By
 	byRequest := by.message() == AppendEntriesRequest || by.message() == HeartbeatRequest
-	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.commitLimitTerm < s.term.Lo.N
-	sameVoters := s.configSince.Ref < by.Ref
+	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.commit.toldInTerm < s.term.Lo.N
+	sameVoters := s.voters.since.Ref < by.Ref
 	openedByThat := s.commit.open() && byRequest && ofEarlierLeader
-	return openedByThat && sameVoters && !s.hasUnseenRequests
+	return openedByThat && sameVoters && !s.unseen.requests
 }

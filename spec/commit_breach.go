@@ -7,14 +7,13 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // reportUncountedCommit reports a leader that commits without a majority, or without an entry of its own term.
 func (m *Machine) reportUncountedCommit(s *server, n uint64) {
-	m.countAcknowledgements(s)
 	term := s.term.Lo.N
-	held := s.holders(n)
-	config := m.decidingConfig(s, s.holders)
+	held := s.tally.holders(n)
+	config := m.decidingConfig(s, s.tally.holders)
 	rule := CommitQuorum
 	// In a recording of states, a follower that had an entry before the election acknowledges it without a new line.
 	needsNoNewState := m.Group.OfStates && n < m.firstIndexOfOwnTerm(s)
-	majorityMayBeUnseen := s.hasUnseenAnswers || needsNoNewState
+	majorityMayBeUnseen := s.unseen.answers || needsNoNewState
 	// If a majority has the entry, the fault must be its term: Figure 8 of the paper.
 	if config != nil && config.Quorum(held) || majorityMayBeUnseen {
 		rule = CommitCurrentTerm
@@ -25,7 +24,7 @@ func (m *Machine) reportUncountedCommit(s *server, n uint64) {
 		b.Allowed = sprintf("a commit index of at most %d", m.written(s.commit.Hi.N))
 		m.becauseConfig(b, s, held)
 		m.becauseStored(b, s)
-		if m.impliesMessages() && !m.hasConvention(conventions.FollowerLogs) {
+		if m.missing.impliedMessages && !m.hasConvention(conventions.FollowerLogs) {
 			b.Help = "a program that does not log what its followers store has no line for every step; check it without --whole-run"
 		}
 	} else {
@@ -35,15 +34,15 @@ func (m *Machine) reportUncountedCommit(s *server, n uint64) {
 		b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", m.written(n), term)
 	}
 	m.becauseAnswered(b, s)
-	m.because(b, s.rolesBy, "")
+	m.because(b, s.role.by, "")
 	b.Fields = []Field{FieldAction, FieldTerm, FieldCommit, FieldConfig}
 	m.finish(b, sprintf("commits %d", m.written(n)))
 }
 
 // becauseAnswered adds the acknowledgements that a leader has counted.
 func (m *Machine) becauseAnswered(b *Breach, s *server) {
-	for id := range s.match {
-		if k := &s.match[id].Hi; k.N > 0 && k.N != Any { // a line has shown the index
+	for id := range s.tally.match {
+		if k := &s.tally.match[id].Hi; k.N > 0 && k.N != Any { // a line has shown the index
 			m.because(b, k.By, sprintf("matchIndex of %s is %d", m.Name(ID(id)), m.written(k.N)))
 		}
 	}
@@ -77,10 +76,10 @@ func (m *Machine) reportUnexplainedCommit(s *server, n uint64, rule *Rule) {
 	switch rule {
 	case FollowerCommitTold:
 		b.Message = sprintf("server %s, %s, moved its commit index from %d to %d; no leader has told it that more than %d is committed",
-			name, s.role, m.written(s.commit.Lo.N), m.written(n), m.written(hi))
+			name, s.role.shown, m.written(s.commit.Lo.N), m.written(n), m.written(hi))
 		if hi == 0 {
 			b.Message = sprintf("server %s, %s, moved its commit index to %d; no leader has told it that anything is committed",
-				name, s.role, m.written(n))
+				name, s.role.shown, m.written(n))
 		}
 	case ApplyCommitted:
 		b.Message = sprintf("server %s applied entry %d; its commit index is %s", name, m.written(n), most)
@@ -109,8 +108,8 @@ func (m *Machine) reportUnexplainedCommit(s *server, n uint64, rule *Rule) {
 
 // requestEndingBefore returns a request whose leaderCommit is at least n but whose entries end before n, or nil.
 func (s *server) requestEndingBefore(n uint64) *request {
-	for i := len(s.leaderRequests.of) - 1; i >= 0; i-- {
-		if r := &s.leaderRequests.of[i]; r.Type == AppendEntriesRequest && r.Commit >= n && r.end() < n {
+	for i := len(s.received.fromLeaders.of) - 1; i >= 0; i-- {
+		if r := &s.received.fromLeaders.of[i]; r.Type == AppendEntriesRequest && r.Commit >= n && r.end() < n {
 			return r
 		}
 	}

@@ -21,9 +21,15 @@ type fall struct {
 
 // noteRequest notes a request that sets the commit index to n.
 func (f *fall) noteRequest(n uint64) {
-	f.floor = min(f.floor, n)
+	f.allow(n)
 	f.unanswered++
 }
+
+// allow lets the commit index fall to n.
+func (f *fall) allow(n uint64) { f.floor = min(f.floor, n) }
+
+// noteLateAnswer notes a lower acknowledgement that comes after a higher one.
+func (f *fall) noteLateAnswer(term uint64) { f.lateAnswer = max(f.lateAnswer, term) }
 
 // leastCommit returns the lowest commit index that a request may set: 0 if the line hides a value that decides it.
 func leastCommit(msg *Message) uint64 {
@@ -53,26 +59,26 @@ func (f *fall) noteCommit(n uint64) {
 
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
-	if c := &m.action.After; m.lineIsState && conventions.DeclaresFallingCommits(&m.Group.Recording) && m.seesReceipts() { // no state shows the late request
-		mayHaveLeader := !m.seesCauses() || !slices.Contains([]ID{Nil, s.id}, m.leaderOf(c.CurrentTerm))
-		return n >= s.commitFall.floor || c.Role == Follower && mayHaveLeader
+	if c := &m.action.After; m.lineIsState && conventions.DeclaresFallingCommits(&m.Group.Recording) && !m.missing.wholeMessages { // no state shows the late request
+		mayHaveLeader := m.missing.causesOfState || !slices.Contains([]ID{Nil, s.id}, m.leaderOf(c.CurrentTerm))
+		return n >= s.commit.fall.floor || c.Role == Follower && mayHaveLeader
 	}
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
-	countsOnce := m.impliesMessages() && !s.hasGotLateAnswer() && actsAsLeader // no late answer makes this leader count anew
+	countsOnce := m.missing.impliedMessages && !s.hasGotLateAnswer() && actsAsLeader // no late answer makes this leader count anew
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
 	countedAgain := m.mayCountAgain(s) && n >= max(m.firstIndexOfOwnTerm(s), 1) // a count always ends at an entry of its own term
-	return n >= s.commitFall.floor || s.hasUnseenRequests || countedAgain
+	return n >= s.commit.fall.floor || s.unseen.requests || countedAgain
 }
 
 // mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
 func (m *Machine) mayCountAgain(s *server) bool {
-	mayHaveLateAnswer := s.hasGotLateAnswer() || s.hasUnseenAnswers
-	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && mayHaveLateAnswer
+	mayHaveLateAnswer := s.hasGotLateAnswer() || s.unseen.answers
+	return m.Group.Profile.CommitMayFall && s.role.possible.has(Leader) && mayHaveLateAnswer
 }
 
 // hasGotLateAnswer reports whether a late answer may have lowered a matchIndex of s.
 func (s *server) hasGotLateAnswer() bool {
-	return s.commitFall.lateAnswer != 0 && s.commitFall.lateAnswer >= s.term.Lo.N
+	return s.commit.fall.lateAnswer != 0 && s.commit.fall.lateAnswer >= s.term.Lo.N
 }

@@ -1,7 +1,7 @@
 package spec
 
 // This file checks which entry a server commits, after commit.go has checked the index. A follower that hears "5 is committed" must
-// have the same entry 5 as the leader that said so (Raft §5.3). [Machine.checkAndRecordCommit] is the entry point.
+// have the same entry 5 as the leader that said so (Raft §5.3). [Machine.claimCommittedEntry] is the entry point.
 
 // commitment is a commit index in a certain log and term. Many lines repeat it, but it becomes a fact only once.
 type commitment struct {
@@ -10,26 +10,26 @@ type commitment struct {
 	final       bool  // the application has received the entries
 }
 
-// checkAndRecordCommit checks the entry that s has committed at n, and records it as a fact. It does nothing if that entry is not known.
+// claimCommittedEntry checks the entry that s has committed at n, and records it as a fact. It does nothing if that entry is not known.
 // quorum says whether a majority had the entry when s counted as leader. final means that the application has received it.
-func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final bool) {
-	wasFinal := s.shownCommit.final && s.shownCommit.index == n // once the application has the entry, its commit is no news
+func (m *Machine) claimCommittedEntry(s *server, n uint64, quorum Truth, final bool) {
+	wasFinal := s.commits.recorded.final && s.commits.recorded.index == n // once the application has the entry, its commit is no news
 	now := commitment{index: n, term: s.knownTerm(), run: s.logs.lastShown().Base.Run, final: final || wasFinal}
-	if now == s.shownCommit {
+	if now == s.commits.recorded {
 		return
 	}
 	at, known := m.entryAt(s, n)
 	if !known {
 		return
 	}
-	s.shownCommit = now
+	s.commits.record(now)
 	term := now.term
 	leads := s.leads()
 	// How has s learned of the commit?
 	switch {
 	case quorum == Holds: // by its own count
-		m.Counted = Counted{By: s.holders(n), Config: m.Group.ConfigOf(s.config())}
-	case n <= s.commitFromVotes: // from a vote or a pre-vote, perhaps of a term that s has not entered
+		m.Counted = Counted{By: s.tally.holders(n), Config: m.Group.ConfigOf(s.config())}
+	case n <= s.commit.fromVotes: // from a vote or a pre-vote, perhaps of a term that s has not entered
 		term = Any
 	case !final && !leads: // from a leader
 		m.checkFollowsLeader(s, n, at)
@@ -48,12 +48,12 @@ func (m *Machine) checkAndRecordCommit(s *server, n uint64, quorum Truth, final 
 
 // checkFollowsLeader checks that the entry a follower commits is also in its leader's log.
 func (m *Machine) checkFollowsLeader(s *server, n uint64, at Tip) {
-	if m.Group.Implied&ImpliedCommits != 0 && m.isOrderedRun() { // no line says which leader has told it
+	if m.missing.implies(ImpliedCommits) && !m.missing.causes { // no line says which leader has told it
 		m.checkFollowsLaterLeaders(s, n, at)
 	}
-	mayBeFromOtherLeader := n <= s.formerCommitLimit || // an earlier leader had allowed n
-		!s.term.is(s.commitLimitTerm) || // the latest leader that s has heard may be of another term
-		s.hasUnseenRequests // a request may have arrived without a line
+	mayBeFromOtherLeader := n <= s.commit.toldEarlier || // an earlier leader had allowed n
+		!s.term.is(s.commit.toldInTerm) || // the latest leader that s has heard may be of another term
+		s.unseen.requests // a request may have arrived without a line
 	if mayBeFromOtherLeader {
 		m.checkCommitsSameEntry(s, n)
 		return
@@ -62,38 +62,38 @@ func (m *Machine) checkFollowsLeader(s *server, n uint64, at Tip) {
 	if b := m.breaks(FollowerCommitMatched, s, m.Lineage.Same(at, leadersEntry, n)); b != nil {
 		b.Message = sprintf("server %s committed %s; the leader of its term %d has %s there, so its log is not known to match that far",
 			m.Name(s.id), m.TipText(at), s.term.Lo.N, m.TipText(leadersEntry))
-		m.because(b, s.commitLimit.By, sprintf("commit at most %d", m.written(s.commitLimit.N)))
+		m.because(b, s.commit.told.By, sprintf("commit at most %d", m.written(s.commit.told.N)))
 		b.Allowed = "min(leaderCommit, index of the last entry that matches the leader's)"
 		m.finish(b, sprintf("shows commit index %d", m.written(n)), FieldCommit, FieldLastIndex)
 	}
 }
 
 // checkCommitsSameEntry checks a commit index that has outlived a restart or a term. It stands for the entry that the leader of
-// s.commitTerm had there. If that leader has committed 5@3, then s must not take its own 5@2 for committed.
+// s.commit.leaderTerm had there. If that leader has committed 5@3, then s must not take its own 5@2 for committed.
 func (m *Machine) checkCommitsSameEntry(s *server, n uint64) {
 	rule, since := commitKeepsItsLog, "it had that commit index before its restart"
 	switch {
-	case s.commitTerm == 0 || s.hasUnseenRequests || n <= s.commitFromVotes: // it is not known whose log n refers to
+	case s.commit.leaderTerm == 0 || s.unseen.requests || n <= s.commit.fromVotes: // it is not known whose log n refers to
 		return
-	case m.Group.Implied&ImpliedRequests != 0: // its present leader may have told it without a line
+	case m.missing.implies(ImpliedRequests): // its present leader may have told it without a line
 		return
-	case s.roles.has(Leader) && m.mayCount(s, n) != Fails: // it may have won without a line, and counted the copies itself
+	case s.role.possible.has(Leader) && m.mayCount(s, n) != Fails: // it may have won without a line, and counted the copies itself
 		return
-	case n <= s.commitBeforeRestart && s.commitBeforeRestart != Any: // n has outlived a restart, so the rule above applies
-	case n <= s.commitLimit.N:
+	case n <= s.commit.beforeRestart && s.commit.beforeRestart != Any: // n has outlived a restart, so the rule above applies
+	case n <= s.commit.told.N:
 		rule, since = FollowerCommitMatched, "a leader has told it that index"
 	default: // n comes from neither a restart nor a request
 		return
 	}
 	at, known := m.entryAt(s, n)
-	if term, _ := m.Lineage.Term(at); !known || term > s.commitTerm { // it may have led that later term without a line
+	if term, _ := m.Lineage.Term(at); !known || term > s.commit.leaderTerm { // it may have led that later term without a line
 		return
 	}
-	leadersEntry := m.leaderLog(s.commitTerm, n)
+	leadersEntry := m.leaderLog(s.commit.leaderTerm, n)
 	if b := m.breaks(rule, s, m.Lineage.Same(at, leadersEntry, n)); b != nil {
 		b.Message = sprintf("server %s takes %s for committed; %s, but for the log of the leader of term %d, which has %s there",
-			m.Name(s.id), m.TipText(at), since, s.commitTerm, m.TipText(leadersEntry))
-		m.BecauseLeader(b, s.commitTerm)
+			m.Name(s.id), m.TipText(at), since, s.commit.leaderTerm, m.TipText(leadersEntry))
+		m.BecauseLeader(b, s.commit.leaderTerm)
 		m.because(b, s.commit.Hi.By, sprintf("commit at most %d", m.written(s.commit.Hi.N)))
 		b.Allowed = "a commit index up to the last entry that it shares with that leader"
 		m.finish(b, sprintf("takes %d for committed", m.written(n)), FieldCommit, FieldLastIndex)
@@ -102,11 +102,11 @@ func (m *Machine) checkCommitsSameEntry(s *server, n uint64) {
 
 // checkCommitsWithinRequest records a hazard if only a request that ends before n lets follower s commit n.
 func (m *Machine) checkCommitsWithinRequest(s *server, n uint64) {
-	if !m.Group.Profile.CommitsPastRequest || s.hasUnseenRequests || s.commitTerm == 0 {
+	if !m.Group.Profile.CommitsPastRequest || s.unseen.requests || s.commit.leaderTerm == 0 {
 		return
 	}
-	mostByPaper := max(s.matchedCommit, s.commitBeforeRestart) // Figure 2 stops at the last entry of each request
-	if n > mostByPaper && n <= s.commitLimit.N {
+	mostByPaper := max(s.commit.matched, s.commit.beforeRestart) // Figure 2 stops at the last entry of each request
+	if n > mostByPaper && n <= s.commit.told.N {
 		m.noteHazard("commit-past-request", "server %s committed %d, beyond the end of the request that told it to, so it had not compared that entry with its leader's", m.Name(s.id), m.written(n))
 	}
 }
@@ -119,7 +119,7 @@ func (m *Machine) entryAt(s *server, index uint64) (at Tip, known bool) {
 		return at, false
 	}
 	at, known = m.Lineage.At(l.Base, index)
-	if !known || len(s.leaderRequests.of) == 0 || s.logShownAt == m.ref {
+	if !known || len(s.received.fromLeaders.of) == 0 || s.lines.log == m.ref {
 		return at, known
 	}
 	// Every log that the pending requests can lead to must have the same entry there.

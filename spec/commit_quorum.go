@@ -15,17 +15,17 @@ func (a *answers) holders(index uint64) (set Set) {
 // mayCount reports whether leader s may commit n. A majority must hold both n and an entry of the leader's term.
 func (m *Machine) mayCount(s *server, n uint64) Truth {
 	first := m.firstIndexOfOwnTerm(s)
-	if l, one := s.logs.one(); one && l.End < first && s.logShownAt == m.ref {
+	if l, one := s.logs.one(); one && l.End < first && s.lines.log == m.ref {
 		return Fails // it has no entry of its own term yet
 	}
-	if s.hasUnseenAnswers { // acknowledgements may have arrived without lines
+	if s.unseen.answers { // acknowledgements may have arrived without lines
 		return Unknown
 	}
-	if e := m.changeWithoutQuorum(s, s.holders); e != nil && e.tip.Index <= n { // the voters from before e must agree too
+	if e := m.changeWithoutQuorum(s, s.tally.holders); e != nil && e.tip.Index <= n { // the voters from before e must agree too
 		return Fails
 	}
 	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
-	return m.isQuorum(s, s.holders(max(n, first)), n)
+	return m.isQuorum(s, s.tally.holders(max(n, first)), n)
 }
 
 // isQuorum reports whether the copies of some servers are enough for leader s to commit n.
@@ -43,9 +43,9 @@ func (m *Machine) isQuorum(s *server, held Set, n uint64) Truth {
 // those voters may still commit; see [Profile.CountsByFormerConfig]. A commit counts an entry of the leader's term, and that
 // entry must not come after the change.
 func (m *Machine) formerVoters(s *server) (c *Config, until uint64) {
-	change := &s.lastConfigEntry
+	change := &s.voters.lastChange
 	mayCount := m.Group.Profile.CountsByFormerConfig ||
-		s.configLags // it has shown them until this step
+		s.votersInUse.lags // it has shown them until this step
 	if !mayCount || change.tip.Index < m.firstIndexOfOwnTerm(s) {
 		return nil, 0
 	}
@@ -67,15 +67,15 @@ func (m *Machine) firstIndexOfOwnTerm(s *server) uint64 {
 // countAcknowledgements raises the upper bound of the commit index to what s may have committed as leader. Call it when s leaves its
 // term or steps down.
 func (m *Machine) countAcknowledgements(s *server) {
-	if !s.roles.has(Leader) {
+	if !s.role.possible.has(Leader) {
 		return
 	}
 	if m.mayCountAgain(s) { // a new count may end as low as its first own entry
-		s.commitFall.floor = min(s.commitFall.floor, max(m.firstIndexOfOwnTerm(s), 1))
+		s.commit.fall.allow(max(m.firstIndexOfOwnTerm(s), 1))
 	}
 	s.recordLeadership()
 	limit := Any
-	if e := m.changeWithoutQuorum(s, s.holders); e != nil {
+	if e := m.changeWithoutQuorum(s, s.tally.holders); e != nil {
 		limit = e.tip.Index - 1 // the voters from before e have not agreed to e
 	}
 	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
@@ -83,9 +83,9 @@ func (m *Machine) countAcknowledgements(s *server) {
 		m.countBy(s, c, min(limit, m.lastOneBehind(s, c)))
 		return false
 	}
-	if s.hasUnseenAnswers || m.anyConfigInForce(s, countBy) != Fails {
+	if s.unseen.answers || m.anyConfigInForce(s, countBy) != Fails {
 		s.allowCountedCommit(Any, m.by)
-		s.noteOthersHold(Any)
+		s.led.noteOthersHold(s.term.Lo.N, Any)
 	}
 	if c, until := m.formerVoters(s); c != nil {
 		m.countBy(s, c, until)
@@ -97,7 +97,7 @@ func (m *Machine) countAcknowledgements(s *server) {
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
 	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstIndexOfOwnTerm(s) {
 		s.allowCountedCommit(min(agreed.N, upTo), agreed.By)
-		s.noteOthersHold(s.agreedIn(c, s.id).N) // a commit beyond this needs the leader's own copy
+		s.led.noteOthersHold(s.term.Lo.N, s.agreedIn(c, s.id).N) // a commit beyond this needs the leader's own copy
 	}
 }
 
@@ -116,12 +116,12 @@ func (s *server) agreedIn(c *Config, excluded ID) Bound {
 // that shows it. The copy on the excluded server does not count; Nil excludes nobody.
 func (s *server) agreed(voters *Set, excluded ID) (best Bound) {
 	// Try each voter's index. For 9, 7 and 4, the highest that two of the three hold is 7.
-	for id := range s.match {
-		k := s.match[id].Hi
+	for id := range s.tally.match {
+		k := s.tally.match[id].Hi
 		if k.N <= best.N || !voters.Has(ID(id)) {
 			continue
 		}
-		held := s.holders(k.N)
+		held := s.tally.holders(k.N)
 		held.Remove(excluded)
 		if 2*voters.Both(held) > voters.Len() {
 			best = k

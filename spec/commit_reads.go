@@ -33,7 +33,7 @@ func (m *Machine) beginRead(s *server, id uint64) {
 		m.reads.waiting = make(map[readKey]beganRead)
 	}
 	key := readKey{s.id, id}
-	if first, again := m.reads.waiting[key]; again && first.by.Ref > s.startedAt {
+	if first, again := m.reads.waiting[key]; again && first.by.Ref > s.lines.start {
 		return // the answer may be to the first one, unless a restart has ended that
 	}
 	m.reads.waiting[key] = m.readBeginsNow(s)
@@ -41,7 +41,7 @@ func (m *Machine) beginRead(s *server, id uint64) {
 
 func (m *Machine) readBeginsNow(s *server) beganRead {
 	began := beganRead{by: m.by, acknowledged: m.reads.acknowledged, answered: m.reads.answered, term: s.term.Lo.N}
-	if s.role == Leader {
+	if s.role.shown == Leader {
 		began.overtaken = m.committedAfter(s)
 	}
 	return began
@@ -95,7 +95,7 @@ func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
 		required = began.answered
 		how = "had answered a read from index %d"
 	}
-	stillLeads := s.role == Leader && s.term.Lo.N == began.term
+	stillLeads := s.role.shown == Leader && s.term.Lo.N == began.term
 	if stillLeads && reflects(s, a, required.N) != Fails {
 		required = began.overtaken
 		how = "had committed %d in a later term"
@@ -114,7 +114,7 @@ func (m *Machine) checkReadsFresh(s *server, a *Action, began beganRead) {
 	m.Because(b, began.by.Ref, s.id, "receives the read")
 	b.Allowed = sprintf("an answer from index %d or later, or none", m.written(required.N))
 	b.Help = "a leader must hear from a majority after the read has begun, or hold a lease (thesis §6.4)"
-	if m.Group.Apart && required.By.server() != s.id { // only clocks order the lines of different logs
+	if m.missing.order && required.By.server() != s.id { // only clocks order the lines of different logs
 		b.Doubt("the clocks of the two servers differ, and the read began earlier")
 	}
 	if began.by.Ref == m.ref {
@@ -138,7 +138,7 @@ func (m *Machine) checkReadsCommitted(s *server, index uint64) {
 	}
 	b.Message = sprintf("server %s answered a read from index %d; its commit index is %d", m.Name(s.id), m.written(index), m.written(s.commit.Lo.N))
 	b.Allowed = "an answer from an index that it has committed, or none"
-	if s.role != Leader && index <= m.MaxCommit {
+	if s.role.shown != Leader && index <= m.MaxCommit {
 		b.Doubt("it only passed on the answer of its leader")
 		b.Help = "record such a read at the leader"
 	}
@@ -160,7 +160,7 @@ func reflects(s *server, read *Action, index uint64) Truth {
 	switch {
 	case read.Index != 0:
 		return Is(read.Index >= index)
-	case s.role == Leader && s.commit.reaches(index).And(s.logs.reach(index)) == Fails:
+	case s.role.shown == Leader && s.commit.reaches(index).And(s.logs.reach(index)) == Fails:
 		return Fails
 	}
 	return Unknown

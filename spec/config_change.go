@@ -7,17 +7,15 @@ import "slices"
 // the write of its entry ([Machine.noteConfigWritten]), or the log gains or loses a known entry ([Machine.followConfig]).
 // Configuration 0 is unknown.
 
-// claimConfig checks the configuration that a line shows to be in force, and reports whether it has changed.
-func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
+// claimConfig checks the configuration that a line shows to be in force.
+func (m *Machine) claimConfig(s *server, c *State) {
 	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
 	if l, one := s.logs.one(); !m.Group.Profile.ConfigOnApply && one && l.End != Any {
 		end, _ := m.Lineage.At(l.Base, l.End)
-		s.configIndex = end.Index
-		s.configRun = end.Run
+		s.voters.placeAt(end)
 	}
-	changed = s.config() != c.Config
-	if changed {
-		isDirect := m.believes(ShowsConfig) && !m.mayHaveSkippedConfigs(s, c)
+	if s.config() != c.Config {
+		isDirect := !m.missing.linesOf(ShowsConfig) && !m.mayHaveSkippedConfigs(s, c)
 		m.checkFollowsByStep(s, m.Group.ConfigOf(s.config()), m.Group.ConfigOf(c.Config), isDirect)
 		showsEachChange := !m.lineIsState || s.leads() // the state of a follower may skip some
 		if m.Group.Profile.ConfigOnApply && showsEachChange && m.givesUpJoint(s, c.Config) {
@@ -25,12 +23,9 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 		}
 		m.leaveConfig(s)
 	}
-	s.configs[onLine] = c.Config
-	s.configAppliedAt = 0
-	s.configAt = m.ref
+	s.voters.show(c.Config, m.ref)
 	trail := m.trail(c.Config)
 	trail.shown, trail.used = m.ref, true
-	return changed
 }
 
 // noteConfigWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
@@ -49,31 +44,27 @@ func (m *Machine) noteConfigWritten(s *server, e *Entry) {
 		return
 	}
 	if e.Config == 0 || m.action.Flags&Tentative != 0 { // the line hides the voters, or the entry may be dropped
-		s.configs[onLine] = 0
+		s.voters.switchTo(0)
 		return
 	}
 	if was := s.config(); was != e.Config {
 		if was != 0 && !m.sameVoters(was, e.Config) {
-			s.lastConfigEntry = configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id, was}
+			s.voters.noteChange(configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id, was})
 		}
 		m.leaveConfig(s)
 	}
-	s.configs[onLine] = e.Config
-	s.configAt = m.ref
-	s.configIndex = max(e.Index, 1)
-	s.configRun = m.Lineage.Find(e.Term)
+	s.voters.write(e.Config, Tip{max(e.Index, 1), m.Lineage.Find(e.Term)}, m.ref)
 }
 
 // leaveConfig records that this line replaces the configuration of s.
 func (m *Machine) leaveConfig(s *server) {
-	if m.Group.Shows&ShowsCommit == 0 {
+	if m.missing.byDesign(ShowsCommit) {
 		m.countAcknowledgements(s) // it may have committed with the old majority
 	}
 	if m.Group.Profile.UncheckedConfigs && s.config() != 0 {
 		m.noteAssumption("active-configurations")
 	}
-	s.configSince = m.by
-	s.configWas = s.config()
+	s.voters.leave(m.by)
 }
 
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
@@ -84,19 +75,15 @@ func (m *Machine) followConfig(s *server) {
 		return
 	}
 	e, has := m.latestConfigEntry(s)
-	kept := m.mayHold(s, Tip{s.configIndex, s.configRun})
+	kept := m.mayHold(s, Tip{s.voters.index, s.voters.run})
 	// If the term of the entry is not known, the entry counts as kept until the log is too short for it.
-	stillThere := kept == Holds || kept == Unknown && s.configRun == 0
+	stillThere := kept == Holds || kept == Unknown && s.voters.run == 0
 	switch {
-	case stillThere && e.tip.Index <= s.configIndex: // nothing newer is in the log
+	case stillThere && e.tip.Index <= s.voters.index: // nothing newer is in the log
 	case has == Holds: // the last configuration entry of the log is known
-		s.configs[onLine] = e.config
-		s.configIndex = e.tip.Index
-		s.configRun = e.tip.Run
-		s.configSince = Mark{e.ref, deedOf(&Action{Server: e.by})}
+		s.voters.follow(&e)
 	default:
-		s.configs[onLine] = 0
-		s.configIndex = 0
+		s.voters.loseTrack()
 	}
 }
 
@@ -109,7 +96,7 @@ func (m *Machine) checkFollowsByStep(s *server, old, next *Config, isDirect bool
 	if b := m.breaks(SingleStepOrJoint, s, singleStep(old, next).unless(!isDirect)); b != nil {
 		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration",
 			m.Name(s.id), m.configText(old), m.configText(next))
-		m.because(b, s.configSince, "configuration "+m.configText(old))
+		m.because(b, s.voters.since, "configuration "+m.configText(old))
 		b.Allowed = sprintf("one voter more or less than %s, or a joint configuration with it", m.configText(old))
 		m.finish(b, "shows configuration "+m.configText(next), FieldConfig)
 	}
@@ -120,15 +107,15 @@ func (m *Machine) checkFollowsByStep(s *server, old, next *Config, isDirect bool
 func (m *Machine) mayHaveSkippedConfigs(s *server, c *State) bool {
 	switch {
 	case s.snapshot.lastReceived.Type != NoMessage, // a snapshot may cover several changes
-		s.hasUnseenRequests, m.electionsOnly(), // entries may have arrived without a line
-		s.configLags: // it may catch up with its log in one step
+		s.unseen.requests, m.electionsOnly(), // entries may have arrived without a line
+		s.votersInUse.lags: // it may catch up with its log in one step
 		return true
-	case m.lineIsState && s.configSince.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
+	case m.lineIsState && s.voters.since.Ref == m.ref: // its new entries have been checked, and the state may lag behind them
 		return true
 	case m.Group.Profile.ConfigOnApply:
 		return m.lineIsState // otherwise each has a line when it is applied
 	}
-	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
+	return s.role.possible != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.voters.index+1
 }
 
 // checkOneAtATime checks that an earlier change is committed.
@@ -144,8 +131,8 @@ func (m *Machine) checkOneAtATime(s *server, e *configEntry) {
 
 // becauseConfig adds the line that changed the configuration of s, if agreed was a quorum before that change.
 func (m *Machine) becauseConfig(b *Breach, s *server, agreed Set) {
-	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(agreed) {
-		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.config())))
+	if was := m.Group.ConfigOf(s.voters.previous); was != nil && was.Quorum(agreed) {
+		m.because(b, s.voters.since, "configuration "+m.configText(m.Group.ConfigOf(s.config())))
 	}
 }
 
@@ -167,8 +154,8 @@ func singleStep(old, next *Config) Truth {
 // be missing and this line shows none, it also tests those shown anywhere since. It returns Holds if one passes, and
 // Unknown if the configuration is not known.
 func (m *Machine) anyConfigInForce(s *server, passes func(*Config) bool) Truth {
-	for i, id := range s.configs {
-		if i == onLine && id == s.configs[beforeLine] { // the line has not changed it
+	for i, id := range s.voters.configs {
+		if i == onLine && id == s.voters.configs[beforeLine] { // the line has not changed it
 			break
 		}
 		c := m.Group.ConfigOf(id)
@@ -179,7 +166,7 @@ func (m *Machine) anyConfigInForce(s *server, passes func(*Config) bool) Truth {
 			return Holds
 		}
 	}
-	if m.reading != NothingMissing && !m.showsOwnConfig() {
+	if m.missing.anyLine && !m.showsOwnConfig() {
 		for id := range m.configs {
 			if id > 0 && m.configs[id].shown > m.configuredAt && passes(m.Group.ConfigOf(ConfigID(id))) {
 				return Holds

@@ -46,7 +46,7 @@ func (m *Machine) noteConfigEntry(t Tip, c ConfigID, by ID) {
 	}
 	e := configEntry{tip: t, config: c, ref: m.ref, by: by}
 	if a := m.action; a != nil && (a.Kind == ChangeConfiguration || a.Kind == ClientRequest) { // a leader creates the entry now
-		e.before = m.server(by).configs[beforeLine]
+		e.before = m.server(by).voters.configs[beforeLine]
 	}
 	m.configEntries = slices.Insert(m.configEntries, i, e)
 	m.configEntries = m.configEntries[:min(len(m.configEntries), maxConfigEntries)]

@@ -2,11 +2,11 @@ package spec
 
 import "slices"
 
-// This file checks that the configuration which a server uses comes from an entry in its log (Raft §6). [Machine.checkConfigHasCause]
+// This file checks that the configuration which a server uses comes from an entry in its log (Raft §6). [Machine.claimConfigFromLog]
 // is the entry point.
 //
 // A trace rarely shows the kind of every entry. So a log has an opaque prefix, which may hide configurations, and a rest in which
-// all are known. The server's base configuration, s.founding, stands for that prefix, and counts until a known entry replaces it.
+// all are known. The server's base configuration, s.voters.base, stands for that prefix, and counts until a known entry replaces it.
 //
 // Each term's [Run] has the borders: kindsShownAfter and kindsShownUpTo. If a trace begins with a leader
 // that wins with 5 entries and then appends the commands 6 and 7, they are 5 and 7.
@@ -54,7 +54,7 @@ func (m *Machine) promisesChanges() bool { return m.promisesProposedChanges() &&
 // promisesProposedChanges is that promise for all entries but one that leaves a joint configuration. ShowsConfigLog alone is not
 // enough: a header that does not list what it shows promises that by default, perhaps unawares. The default lacks ShowsReceives.
 func (m *Machine) promisesProposedChanges() bool {
-	return m.believes(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange
+	return !m.missing.linesOf(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange
 }
 
 // opaquePrefix returns the highest index of a log that may hold a configuration which no line has shown; 0 if there is none.
@@ -65,18 +65,19 @@ func (m *Machine) opaquePrefix(log Tip) uint64 {
 	return log.Index
 }
 
-// checkConfigHasCause checks the configuration that a line shows against the log of s.
-func (m *Machine) checkConfigHasCause(s *server, c *State) {
+// claimConfigFromLog checks the configuration that a line shows against the log of s.
+func (m *Machine) claimConfigFromLog(s *server, c *State) {
 	if m.Group.Profile.UncheckedConfigs || m.lineHasFinding || m.electorate.hasChanged() {
 		return
 	}
 	l, one := s.logs.one()
 	logIsShown := c.Has&HasLastIndex != 0 && one && l.isFullyKnown()
 	// The fast path, for nearly every line of etcd's raft: no entry is known, and the configuration stays.
-	isUnchanged := logIsShown && s.founding.config == c.Config && s.configSince.Ref != m.ref
+	isUnchanged := logIsShown && s.voters.base.config == c.Config && s.voters.since.Ref != m.ref
 	knowsNoEntry := len(m.configEntries) == 0 && l.End > 0 && m.opaquePrefix(l.Base) == l.End
 	if isUnchanged && m.Group.Profile.ConfigOnApply && knowsNoEntry {
-		s.founding.tip, s.founding.by, s.unexplainedConfig = l.Base, m.by, Mark{}
+		s.voters.restOn(l.Base, m.by)
+		s.voters.stopWaiting()
 		m.decideConfigFromLog(s, Unknown, m.by)
 		return
 	}
@@ -89,18 +90,18 @@ func (m *Machine) checkConfigHasCause(s *server, c *State) {
 		truth = m.logHasConfig(s, l.Base, c.Config)
 	}
 	// If that decides nothing, keep what the configuration says about the trace and the log.
-	changed := s.configSince.Ref == m.ref && s.configWas != 0
+	changed := s.voters.since.Ref == m.ref && s.voters.previous != 0
 	startsEmpty := m.by.kind() == Restart && logIsShown && l.End == 0 // whoever starts it names its configuration
 	needsEntry := changed && !startsEmpty
 	if truth == Unknown && needsEntry && !m.hasEntryFor(c.Config) { // so the trace hides that entry
 		m.everyChangeSeen = false
 	}
-	s.unexplainedConfig = Mark{}
+	s.voters.stopWaiting()
 	switch {
 	case truth == Unknown && logIsShown: // the opaque prefix may explain it
 		m.setBaseConfig(s, l.Base, m.by)
 	case truth == Unknown: // check it when a line shows the log
-		s.unexplainedConfig = m.by
+		s.voters.waitForLog(m.by)
 	}
 	// The storage may record a write before the server has looked at the entries, and a snapshot may not be loaded yet.
 	mayLag := m.action.Kind == Observe && m.action.Flags&(Persisting|Durable) != 0 || s.snapshot.loading
@@ -118,20 +119,20 @@ func (m *Machine) possibleLogsHaveConfig(s *server, c ConfigID) Truth {
 	})
 }
 
-// checkDeferredConfig returns to a configuration that s showed while its log was uncertain, now that a line shows the log. The log
+// claimDeferredConfig returns to a configuration that s showed while its log was uncertain, now that a line shows the log. The log
 // may have moved on meanwhile, so any entry of any log explains the configuration.
-func (m *Machine) checkDeferredConfig(s *server) {
-	by, config := s.unexplainedConfig, s.config()
+func (m *Machine) claimDeferredConfig(s *server) {
+	by, config := s.voters.unexplained, s.config()
 	l, one := s.logs.one()
 	if !one || !l.isFullyKnown() {
 		return
 	}
-	s.unexplainedConfig = Mark{}
-	hasCause := m.hasEntryFor(config) || m.sameVoters(s.founding.config, config)
+	s.voters.stopWaiting()
+	hasCause := m.hasEntryFor(config) || m.sameVoters(s.voters.base.config, config)
 	if config == 0 || hasCause || s.snapshot.loading { // a snapshot brings its own configuration
 		return
 	}
-	if s.founding.config == 0 && len(m.configEntries) == 0 && m.opaquePrefix(l.Base) == 0 { // no entry can have brought it, so s began with it
+	if s.voters.base.config == 0 && len(m.configEntries) == 0 && m.opaquePrefix(l.Base) == 0 { // no entry can have brought it, so s began with it
 		m.setBaseConfig(s, l.Base, by)
 		return
 	}
@@ -154,7 +155,7 @@ func (m *Machine) setBaseConfig(s *server, log Tip, by Mark) {
 	prefixIsKnown := known || opaque == 0
 	noChangeFollows := all && len(entries) == 0
 	if hasVoters && prefixIsKnown && noChangeFollows {
-		s.founding = founding{tip, s.config(), by}
+		s.voters.restOn(tip, by)
 	}
 }
 
@@ -206,7 +207,7 @@ func (m *Machine) logHasConfig(s *server, log Tip, c ConfigID) Truth {
 	if !all || mayHideIt || !m.baseConfigCovers(s, log) {
 		return Unknown
 	}
-	return Is(m.sameVoters(s.founding.config, c)).Or(m.cameWithSnapshot(s, c))
+	return Is(m.sameVoters(s.voters.base.config, c)).Or(m.cameWithSnapshot(s, c))
 }
 
 // baseConfigCovers reports whether the base configuration of s stands for all entries of a log whose kinds are not known.
@@ -216,7 +217,7 @@ func (m *Machine) baseConfigCovers(s *server, log Tip) bool {
 
 // baseConfigCoversUpTo is [Machine.baseConfigCovers] for the entries up to an index.
 func (m *Machine) baseConfigCoversUpTo(s *server, log Tip, index uint64) bool {
-	f := &s.founding
+	f := &s.voters.base
 	return f.config != 0 && f.tip.Index >= index && m.hasPrefix(&Log{Base: log, End: log.Index}, f.tip) == Holds
 }
 
@@ -225,20 +226,23 @@ func (m *Machine) cameWithSnapshot(s *server, c ConfigID) Truth {
 	if !s.snapshot.mayHaveArrived() {
 		return Fails
 	}
-	hasIt := slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && m.sameVoters(o.founding.config, c) })
-	leadersBaseUnknown := m.leader == Nil || m.server(m.leader).founding.config == 0
+	hasIt := slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && m.sameVoters(o.voters.base.config, c) })
+	leadersBaseUnknown := m.leader == Nil || m.server(m.leader).voters.base.config == 0
 	return Is(hasIt).unless(leadersBaseUnknown)
 }
 
 // decideConfigFromLog counts whether the log of s explains its configuration, and reports it if not. by is the line that showed it.
 func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
-	if truth != Fails && len(m.configEntries) == 0 && s.configWas == 0 {
+	if truth != Fails && len(m.configEntries) == 0 && s.voters.previous == 0 {
 		return // members that never change give the rule nothing to check
 	}
-	b := m.breaks(configFromLog, s, truth)
-	if b == nil {
-		return
+	if b := m.breaks(configFromLog, s, truth); b != nil {
+		m.reportConfigWithoutCause(b, s, by)
+		s.voters.dropBase()
 	}
+}
+
+func (m *Machine) reportConfigWithoutCause(b *Breach, s *server, by Mark) {
 	shown := "configuration " + m.configText(m.Group.ConfigOf(s.config()))
 	m.because(b, by, shown)
 	if e, has := m.latestConfigEntry(s); has == Holds {
@@ -250,13 +254,12 @@ func (m *Machine) decideConfigFromLog(s *server, truth Truth, by Mark) {
 			b.Help = "if a configuration counts only once it is applied, set configOnApply in the profile"
 		}
 	} else {
-		first := m.configText(m.Group.ConfigOf(s.founding.config))
+		first := m.configText(m.Group.ConfigOf(s.voters.base.config))
 		b.Message = sprintf("server %s uses %s; it had %s, and no entry in its log changes that", m.Name(s.id), shown, first)
-		m.because(b, s.founding.by, "configuration "+first)
+		m.because(b, s.voters.base.by, "configuration "+first)
 		b.Allowed = sprintf("configuration %s, until an entry brings another", first)
 	}
 	m.finish(b, "uses "+shown, FieldConfig, FieldLastIndex)
-	s.founding = founding{}
 }
 
 // checkKeepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.

@@ -10,71 +10,75 @@ import "slices"
 // The first half of the file is for traces that show configuration entries. The second, from [proposedChange] on, infers them.
 // A change is "turned down" if the state machine refuses its committed entry, so that it never takes effect.
 
-// checkConfigMovesForward checks that the new configuration of s comes after its previous one in its log. It returns the lowest index
+// placeAppliedConfig checks that the new configuration of s comes after its previous one in its log. It returns the lowest index
 // that the entry may have; 0 if that is not known.
-func (m *Machine) checkConfigMovesForward(s *server, c ConfigID) uint64 {
+func (m *Machine) placeAppliedConfig(s *server, c ConfigID) uint64 {
 	logs := m.logsAfterPending(s)
 	l, one := logs.one()
-	if !one || !l.isFullyKnown() || m.sameVoters(s.configWas, c) {
+	if !one || !l.isFullyKnown() || m.sameVoters(s.voters.previous, c) {
 		return 0
 	}
-	if s.configIndex == 0 && m.leavesBootstrapConfig(s, l.Base) {
-		s.configIndex = s.founding.tip.Index
+	if s.voters.index == 0 && m.leavesBootstrapConfig(s, l.Base) {
+		s.voters.placeAtIndex(s.voters.base.tip.Index)
 	}
 	// If s has shown no configuration before, c may be the one that it started with, which needs no entry.
-	mayBeFirst := s.configWas == 0 && (s.founding.config == 0 || m.sameVoters(s.founding.config, c))
+	mayBeFirst := s.voters.previous == 0 && (s.voters.base.config == 0 || m.sameVoters(s.voters.base.config, c))
 	log, known := l.Base, true
 	if a := m.action; a.Kind == ClientRequest && len(a.Entries) > 0 && a.Entries[0].Index > s.commit.Hi.N {
 		log, known = m.Lineage.At(log, min(log.Index, a.Entries[0].Index-1)) // it cannot have applied what it appends now
 	}
-	entries, all := m.configsAfter(log, s.configIndex)
-	knowsLaterChanges := known && all && m.opaquePrefix(log) <= s.configIndex
+	entries, all := m.configsAfter(log, s.voters.index)
+	knowsLaterChanges := known && all && m.opaquePrefix(log) <= s.voters.index
 	if !knowsLaterChanges || mayBeFirst {
 		return 0
 	}
 	for _, e := range slices.Backward(entries) {
 		if m.sameVoters(e.config, c) {
 			m.decide(configMovesForward, Holds)
-			s.configIndex = e.tip.Index
+			s.voters.placeAtIndex(e.tip.Index)
 			return e.tip.Index
 		}
 	}
-	// No later entry has c, so s seems to have gone back.
-	isEarlierConfig := m.hasEntryFor(c) || m.sameVoters(s.founding.config, c)
+	m.checkConfigGoesBack(s, c)
+	s.voters.placeAtIndex(0)
+	return 0
+}
+
+// checkConfigGoesBack judges a new configuration of s that no later entry has.
+func (m *Machine) checkConfigGoesBack(s *server, c ConfigID) {
+	isEarlierConfig := m.hasEntryFor(c) || m.sameVoters(s.voters.base.config, c)
 	isUncertain := !isEarlierConfig || // the rule configFromLog reports that
-		s.configIndex == 0 || // it is not known how far s had applied
-		!m.believes(ShowsRestart) // after an unseen restart, it applies its log again
+		s.voters.index == 0 || // it is not known how far s had applied
+		m.missing.linesOf(ShowsRestart) // after an unseen restart, it applies its log again
 	if b := m.breaks(configMovesForward, s, Fails.unless(isUncertain)); b != nil {
-		was, now := m.configText(m.Group.ConfigOf(s.configWas)), m.configText(m.Group.ConfigOf(c))
+		was, now := m.configText(m.Group.ConfigOf(s.voters.previous)), m.configText(m.Group.ConfigOf(c))
 		b.Message = sprintf("server %s went back from configuration %s to %s; it has applied entry %d, and no later one in its log has those voters",
-			m.Name(s.id), was, now, m.written(s.configIndex))
+			m.Name(s.id), was, now, m.written(s.voters.index))
 		m.Because(b, m.configuredAt, s.id, "shows configuration "+was)
 		b.Allowed = sprintf("staying in %s until a later entry changes it", was)
 		m.finish(b, "shows configuration "+now, FieldConfig, FieldLastIndex)
 	}
-	s.configIndex = 0
-	return 0
 }
 
 // leavesBootstrapConfig reports whether s is leaving the group's first configuration, which stands for bootstrapped entries.
 func (m *Machine) leavesBootstrapConfig(s *server, log Tip) bool {
-	term, known := m.Lineage.Term(s.founding.tip)
+	term, known := m.Lineage.Term(s.voters.base.tip)
 	isBootstrapped := known && m.isBootstrapTerm(term)
-	return isBootstrapped && m.baseConfigCovers(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
+	return isBootstrapped && m.baseConfigCovers(s, log) && m.sameVoters(s.voters.previous, m.firstConfig.config)
 }
 
 // unappliedChanges returns the changes of the voters in a log that s cannot have applied if it uses c, the last one first.
 func (m *Machine) unappliedChanges(s *server, log Tip, c *Config) (changes []configEntry) {
 	entries, _ := m.configsAfter(log, m.opaquePrefix(log))
 	// Only a committed change can have been turned down. A leader may have had the copies to commit more than its line shows.
-	decided := max(s.commit.Hi.N, s.commitBeforeRestart)
+	decided := max(s.commit.Hi.N, s.commit.beforeRestart)
 	if after := &m.action.After; after.Has&HasCommit != 0 {
-		decided = min(decided, max(after.CommitIndex, s.commitBeforeRestart))
+		decided = min(decided, max(after.CommitIndex, s.commit.beforeRestart))
 	}
 	for _, e := range entries {
 		voters := m.Group.ConfigOf(e.config)
 		isUsed := voters.within(c) && c.within(voters)
-		mayBeCommitted := e.tip.Index <= max(s.commit.Hi.N, s.commitBeforeRestart)
+		mayBeCommitted := e.tip.Index <= max(s.commit.Hi.N, s.commit.beforeRestart)
 		mayBeTurnedDown := !m.trail(e.config).used && e.tip.Index <= max(decided, m.MaxCommit)
 		repeats := len(changes) > 0 && m.sameVoters(changes[len(changes)-1].config, e.config)
 		if isUsed && mayBeCommitted { // s may have applied its log up to here
@@ -90,7 +94,7 @@ func (m *Machine) unappliedChanges(s *server, log Tip, c *Config) (changes []con
 // checkCountsOneBehind checks that s, which counts a quorum for its log up to an index, has applied all changes in that part but one.
 // It skips a server that has just applied a configuration which no line has shown yet.
 func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
-	if len(m.configEntries) < 2 || !m.Group.Profile.ConfigOnApply || s.configAppliedAt != 0 {
+	if len(m.configEntries) < 2 || !m.Group.Profile.ConfigOnApply || s.voters.appliedAt != 0 {
 		return
 	}
 	log, known := m.entryAt(s, index)
@@ -115,7 +119,7 @@ func (m *Machine) checkCountsOneBehind(s *server, index uint64, what string) {
 // not applied. It returns [Any] if there is no such limit.
 func (m *Machine) lastOneBehind(s *server, c *Config) uint64 {
 	l, one := s.logs.one()
-	if !m.Group.Profile.ConfigOnApply || !one || s.configAppliedAt != 0 {
+	if !m.Group.Profile.ConfigOnApply || !one || s.voters.appliedAt != 0 {
 		return Any
 	}
 	if changes := m.unappliedChanges(s, l.Base, c); len(changes) >= 2 {
@@ -164,7 +168,7 @@ func (m *Machine) applyProposal(s *server) {
 		if p.by.server() != s.id || p.lowest > s.commit.Lo.N { // look for its own last proposal that may be committed
 			continue
 		}
-		isThatChange := s.leadsTerm(m.Lineage.Run(p.tip.Run).Term) && p.to == 0 && p.from == s.configWas
+		isThatChange := s.leadsTerm(m.Lineage.Run(p.tip.Run).Term) && p.to == 0 && p.from == s.voters.previous
 		if isThatChange && !m.sameVoters(p.from, s.config()) {
 			p.to = s.config()
 			m.judgeOutdatedWin(p)

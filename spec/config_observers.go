@@ -33,25 +33,25 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
-	keepsShownConfig := !m.lineIsState && s.configAt != 0
+	keepsShownConfig := !m.lineIsState && s.voters.shownAt != 0
 	switch e := &m.electorate; {
 	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its own states show its voters
 	case e.now != 0 && e.changedAt > s.term.Lo.By.Ref: // it may have counted some answers before the change
-		s.configs = [2]ConfigID{e.before, e.now}
+		s.voters.countBy(e.before, e.now)
 	case e.now != 0: // the change came before its present term
-		s.configs = [2]ConfigID{e.now, e.now}
+		s.voters.countBy(e.now, e.now)
 	case m.hasConvention(conventions.FixedVoters):
-		s.configs = [2]ConfigID{m.Group.Voters, m.Group.Voters}
+		s.voters.countBy(m.Group.Voters, m.Group.Voters)
 	case m.Group.Conventions.Denies(conventions.FixedVoters): // the lines do not show to which voters it has changed
-		s.configs = [2]ConfigID{}
+		s.voters.countBy(0, 0)
 	}
 	m.checkObserverAbstains(s, a)
 }
 
 // checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.
 func (m *Machine) checkObserverAbstains(s *server, a *Action) {
-	isVoter := s.observerSince == 0
-	if isVoter || m.reading != NothingMissing { // a missing line may have made it a voter again
+	isVoter := s.voters.observerSince == 0
+	if isVoter || m.missing.anyLine { // a missing line may have made it a voter again
 		return
 	}
 	if !a.grantsVote() && a.Kind != Timeout && a.Kind != BecomeLeader {
@@ -59,7 +59,7 @@ func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 	}
 	if b := m.breaks(RoleGraph, s, Fails); b != nil {
 		b.Message = sprintf("server %s takes part in an election; it is an observer, and only voters campaign and vote", m.Name(s.id))
-		m.Because(b, s.observerSince, s.id, "becomes an observer")
+		m.Because(b, s.voters.observerSince, s.id, "becomes an observer")
 		b.Allowed = "BecomeVoter first"
 		m.finish(b, "takes part in an election", FieldAction, FieldMessageResult)
 	}
@@ -67,10 +67,7 @@ func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 
 // changeSuffrage makes s an observer or a voter. It also updates the voters of the group, if they are one known set.
 func (m *Machine) changeSuffrage(s *server, change Suffrage) {
-	s.observerSince = 0
-	if change == BecomesObserver {
-		s.observerSince = m.ref
-	}
+	s.voters.changeSuffrage(change, m.ref)
 	m.electorate.changedAt = m.ref
 	m.noteAssumption("instant-voters")
 	before := cmp.Or(m.electorate.now, m.Group.Voters)

@@ -8,7 +8,7 @@ func (m *Machine) isJoint(c ConfigID) bool { return m.Group.configs[c].Joint() }
 
 // givesUpJoint reports whether the next configuration takes s from a joint one back to the voters from before it.
 func (m *Machine) givesUpJoint(s *server, next ConfigID) bool {
-	return m.isJoint(s.config()) && !m.sameVoters(s.config(), next) && m.sameVoters(s.configWas, next)
+	return m.isJoint(s.config()) && !m.sameVoters(s.config(), next) && m.sameVoters(s.voters.previous, next)
 }
 
 // takeElectionConfig takes the configuration that the line of an election shows. If it counts only once it is applied, it is checked now,
@@ -17,29 +17,29 @@ func (m *Machine) takeElectionConfig(s *server, c ConfigID) {
 	if m.Group.Profile.ConfigOnApply {
 		m.claim(s, &State{Has: HasConfig, Config: c})
 	}
-	s.configs[onLine] = c
+	s.voters.switchTo(c)
 }
 
-// checkConfigApplied checks that the entry of an applied configuration is committed.
-func (m *Machine) checkConfigApplied(s *server, c ConfigID) {
+// claimAppliedConfig checks that the entry of an applied configuration is committed.
+func (m *Machine) claimAppliedConfig(s *server, c ConfigID) {
 	// Find the lowest index that the entry may have: by what any line has shown, and by the log of s.
 	entry := m.entryOfConfig(s, c)
-	inLog := m.checkConfigMovesForward(s, c)
+	inLog := m.placeAppliedConfig(s, c)
 	entry.raise(inLog, Mark{})
 	m.applyProposal(s)
-	m.trail(c).known = true // if no line has shown its entry, it was there before any entry that a line shows
-	if s.configWas == 0 {   // its previous configuration is unknown, as after a restart
+	m.trail(c).known = true     // if no line has shown its entry, it was there before any entry that a line shows
+	if s.voters.previous == 0 { // its previous configuration is unknown, as after a restart
 		m.checkRecallsCommittedConfig(s, inLog)
 	}
-	if entry.N == 0 || s.configWas == 0 { // the entry is unknown, or may have been applied long ago
+	if entry.N == 0 || s.voters.previous == 0 { // the entry is unknown, or may have been applied long ago
 		return
 	}
 	b := m.breaks(configAppliedAfterCommit, s, m.mayBeCommitted(s, entry.N))
 	if b == nil { // the entry may be committed, so from now on it counts as committed
-		m.checkCommitsAtLeast(s, entry.N, CommitQuorum)
+		m.claimCommitsAtLeast(s, entry.N, CommitQuorum)
 		return
 	}
-	was := m.configText(m.Group.ConfigOf(s.configWas))
+	was := m.configText(m.Group.ConfigOf(s.voters.previous))
 	now := m.configText(m.Group.ConfigOf(c))
 	b.Message = sprintf("server %s went from configuration %s to %s; the entry for that is at %d or later, and its commit index is %d",
 		m.Name(s.id), was, now, m.written(entry.N), m.written(s.commit.Lo.N))
@@ -49,25 +49,25 @@ func (m *Machine) checkConfigApplied(s *server, c ConfigID) {
 	m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
 }
 
-// checkCommitsBeforeApplying checks a leader whose line shows both a new configuration and the commit of its entry. The new voters
+// claimCommitBeforeApplying checks a leader whose line shows both a new configuration and the commit of its entry. The new voters
 // cannot have counted for that entry.
-func (m *Machine) checkCommitsBeforeApplying(s *server, c *State) {
+func (m *Machine) claimCommitBeforeApplying(s *server, c *State) {
 	next := s.config()
 	entry := m.trail(next).index
 	if last, isInLog := m.configBetween(s.logs.lastShown().Base, 0, c.CommitIndex, next); isInLog == Holds && entry <= s.commit.Lo.N && m.lineIsState {
 		entry = last.tip.Index // the group has had these voters before
 	}
-	seesEachChange := m.reading == NothingMissing && m.believes(ShowsConfig)
+	seesEachChange := !m.missing.anyLine && !m.missing.linesOf(ShowsConfig)
 	commitsEntryNow := s.commit.Lo.N < entry && entry <= c.CommitIndex
 	if seesEachChange && s.leads() && commitsEntryNow {
 		// Put the previous voters back for the duration of the count.
-		s.configs[onLine] = s.configs[beforeLine]
+		s.voters.switchTo(s.voters.configs[beforeLine])
 		wasCommitted := func(e *configEntry) bool { return e.tip.Index <= s.commit.Lo.N }
 		if e, _ := m.lastConfigAfter(s.logs.lastShown().Base, 0, wasCommitted); e != nil && m.lineIsState { // the step may have applied that first
-			s.configs[onLine] = e.config
+			s.voters.switchTo(e.config)
 		}
-		m.checkCommitsAtLeast(s, entry, nil)
-		s.configs[onLine] = next
+		m.claimCommitsAtLeast(s, entry, nil)
+		s.voters.switchTo(next)
 	}
 }
 
@@ -82,7 +82,7 @@ func (m *Machine) checkRecallsCommittedConfig(s *server, index uint64) {
 		now := m.configText(m.Group.ConfigOf(s.config()))
 		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed",
 			m.Name(s.id), now, m.TipText(entry))
-		m.Because(b, s.startedAt, s.id, "restarts")
+		m.Because(b, s.lines.start, s.id, "restarts")
 		b.Allowed = "the last configuration that is committed"
 		b.Help = appliesOnlyCommitted
 		m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
@@ -96,15 +96,15 @@ func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
 	if first := m.trail(c).index; first != 0 && s.logs.reach(first) != Fails { // otherwise an older entry may have had the same voters
 		entry.N = first
 	}
-	if !m.isJoint(s.configWas) || m.isJoint(c) {
+	if !m.isJoint(s.voters.previous) || m.isJoint(c) {
 		return entry
 	}
 	// It leaves a joint configuration. The voters may be those of an earlier time, so their first entry says too little.
 	if s.leads() {
-		end := s.leaveJoint()
+		end := s.proposals.leaveJoint(s.knownTerm())
 		entry.raise(end.N, end.By)
 	}
-	if end := m.entryAfter(m.trail(s.configWas).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
+	if end := m.entryAfter(m.trail(s.voters.previous).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
 		entry.raise(end.tip.Index, Mark{end.ref, deedOf(&Action{Server: end.by})})
 	}
 	return entry

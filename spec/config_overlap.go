@@ -13,7 +13,7 @@ import "slices"
 func (m *Machine) checkWinsUnderFirstConfig(s *server) {
 	l, one := s.logs.one()
 	isShown := one && l.isFullyKnown() && m.Group.ConfigOf(s.config()) != nil
-	if !isShown || m.Group.Shows&ShowsSends == 0 || m.electorate.hasChanged() {
+	if !isShown || m.missing.byDesign(ShowsSends) || m.electorate.hasChanged() {
 		return
 	}
 	// Bootstrapping writes entries without a leader. The safety proof does not cover that, so the report names it as an assumption.
@@ -56,7 +56,7 @@ func (m *Machine) reportSecondBootstrap(s *server) {
 	b.Message = sprintf("server %s became Leader under configuration %s, which no leader has given it; the group began with %s, so it is founded twice",
 		m.Name(s.id), own, groups)
 	m.because(b, m.firstConfig.by, "configuration "+groups)
-	m.because(b, s.configSince, "configuration "+own)
+	m.because(b, s.voters.since, "configuration "+own)
 	b.Allowed = sprintf("starting with %s, or without voters until a leader adds it", groups)
 	m.finish(b, "becomes leader", FieldAction, FieldConfig)
 }
@@ -123,7 +123,7 @@ func (m *Machine) losesPromise(s *server, c *State) bool {
 // seesEveryCommit reports whether [Machine.committedAnywhere] can fail for certain. Otherwise the line of a commit may be absent,
 // or come later.
 func (m *Machine) seesEveryCommit() bool {
-	return m.allShown() && !m.Group.Apart && m.seesReceipts()
+	return m.allShown() && !m.missing.order && !m.missing.wholeMessages
 }
 
 // committedAnywhere reports whether some server has committed the entry t.
@@ -135,7 +135,7 @@ func (m *Machine) committedAnywhere(t Tip) Truth {
 		if s == nil || m.mayHold(s, t) == Fails {
 			return false
 		}
-		return t.Index <= max(s.commit.Hi.N, s.commitBeforeRestart) || s.roles.has(Leader) && m.mayCount(s, t.Index) != Fails
+		return t.Index <= max(s.commit.Hi.N, s.commit.beforeRestart) || s.role.possible.has(Leader) && m.mayCount(s, t.Index) != Fails
 	}
 	return Fails.unless(t.Index <= m.MaxCommit || slices.ContainsFunc(m.servers, mayHaveCommitted))
 }
@@ -155,9 +155,6 @@ func (m *Machine) changeWithoutQuorum(s *server, agree func(index uint64) Set) *
 	}
 	return nil
 }
-
-// voters returns who may have voted for s. A vote is for the whole log, so the index does not matter.
-func (s *server) voters(uint64) Set { return s.granted }
 
 // decidingConfig returns the configuration to name when s lacks a quorum.
 func (m *Machine) decidingConfig(s *server, agree func(index uint64) Set) *Config {

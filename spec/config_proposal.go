@@ -2,13 +2,12 @@ package spec
 
 import "slices"
 
-// This file checks a leader that proposes a change of the voters (Raft §6, thesis §4). [Machine.checkConfigProposal] is the entry point.
+// This file checks a leader that proposes a change of the voters (Raft §6, thesis §4). [Machine.proposeConfigs] is the entry point.
 // A simple configuration has one set of voters. A joint one has several, and needs a majority of each.
 
-// checkConfigProposal checks a leader that proposes configurations. The previous one must be committed, and so must an
-// entry of its own term (the single-server bug of 2015). Each new one must be a single step away.
-func (m *Machine) checkConfigProposal(s *server, a *Action) {
-	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
+// proposeConfigs takes a line on which a leader proposes configurations.
+func (m *Machine) proposeConfigs(s *server, a *Action) {
+	if m.Group.Profile.UncheckedConfigs || !s.role.possible.has(Leader) {
 		return
 	}
 	changes, isNew := m.newChanges(s, a)
@@ -16,7 +15,13 @@ func (m *Machine) checkConfigProposal(s *server, a *Action) {
 		return
 	}
 	m.recallConfig(s)
-	seesEachChange := m.believes(ShowsConfig) || m.believes(ShowsConfigLog)
+	m.checkProposedChanges(s, changes)
+}
+
+// checkProposedChanges checks those configurations. The previous one must be committed, and so must an entry of the leader's own term
+// (the single-server bug of 2015). Each new one must be a single step away.
+func (m *Machine) checkProposedChanges(s *server, changes []Entry) {
+	seesEachChange := !m.missing.linesOf(ShowsConfig) || !m.missing.linesOf(ShowsConfigLog)
 	voters := m.votersToChange(s, changes[0].Config)
 	var earlier *Entry // the last entry so far on this line that changes the voters
 	for i := range changes {
@@ -94,8 +99,8 @@ func (m *Machine) checkWaitsForCommits(s *server, next ConfigID) {
 		if first := m.firstWithVoters(s, e); first != nil {
 			m.checkOneAtATime(s, first)
 		}
-	} else if m.mayHold(s, s.lastConfigEntry.tip) == Holds {
-		m.checkOneAtATime(s, &s.lastConfigEntry)
+	} else if m.mayHold(s, s.voters.lastChange.tip) == Holds {
+		m.checkOneAtATime(s, &s.voters.lastChange)
 	}
 	// So must an entry of its own term.
 	if m.isSimpleConfig(next) && m.isSimpleConfig(s.config()) { // a joint change is safe in any term
@@ -103,7 +108,7 @@ func (m *Machine) checkWaitsForCommits(s *server, next ConfigID) {
 	}
 	// The rest is about entering and leaving a joint configuration.
 	change, before := m.lastChange(s, l)
-	if change != nil && m.believes(ShowsConfigLog) {
+	if change != nil && !m.missing.linesOf(ShowsConfigLog) {
 		// The change may be an earlier leader's. If a server has committed it, s may know that from its disk.
 		if m.isSimpleConfig(change.config) && m.isJoint(next) && change.tip.Index > m.MaxCommit {
 			m.checkOneAtATime(s, change)

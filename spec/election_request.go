@@ -3,17 +3,8 @@ package spec
 // This file checks a request for a vote or a pre-vote: it must offer the last entry of its sender's own log (raft.tla RequestVote,
 // Raft §5.4.1).
 
-// replayVoteRequest replays RequestVote.
-func (m *Machine) replayVoteRequest(s *server, msg *Message) {
-	m.requireRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
-	s.inferRole(Candidate, m.by)
-	if msg.Has&logPlace != logPlace {
-		return
-	}
-	if m.Group.Profile.SignedCommits {
-		m.checkOffersSigned(s, msg)
-		return
-	}
+// claimOfferedLog takes the end of the log in a request for a vote.
+func (m *Machine) claimOfferedLog(s *server, msg *Message) {
 	// An empty log offered as 0@5 would beat 9@4. A term no higher than the first entry's does no harm.
 	outranksWithoutEntries := msg.LogIndex == 0 && msg.LogTerm > max(m.Group.Profile.BootstrapTerm, 1)
 	if outranksWithoutEntries && s.logs.reach(1) == Fails { // the log must be known to be empty: one that counts from 0 looks the same
@@ -26,11 +17,11 @@ func (m *Machine) replayVoteRequest(s *server, msg *Message) {
 		s.ruleOutPendingRequests()
 		m.reportWrongLog(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	}
-	m.checkLogEnd(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	m.claimLogEnd(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	if msg.LogTerm == 0 {
 		m.checkLastTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
 	}
-	s.stopAppending() // it is no longer a leader
+	s.logs.stopAppending() // it is no longer a leader
 	// Count the rule as exercised, also where the log is unchanged and nothing above has decided it.
 	m.decide(CandidateOffersOwnLog, Holds)
 }
@@ -52,17 +43,17 @@ func (m *Machine) checkPreVoteRequest(s *server, msg *Message) {
 		return
 	}
 	logs := s.logs
-	if s.logShownAt != m.ref { // it may have handled a request since
+	if s.lines.log != m.ref { // it may have handled a request since
 		logs = m.logsAfterPending(s)
 	}
-	mayBeOld := m.Group.Profile.SendsAfterStepDown || !m.believes(ShowsRestart) // it may have been built from an earlier log
+	mayBeOld := m.Group.Profile.SendsAfterStepDown || m.missing.linesOf(ShowsRestart) // it may have been built from an earlier log
 	truth := logs.is(func(l *Log) Truth {
 		if !l.exact() {
 			return Unknown
 		}
 		// An old request is an excuse only if it offers less: a log that s had before is not more up to date than its present one.
 		last := m.lastTerm(l)
-		hasOlderTerm := msg.LogTerm < last && s.role != PreCandidate
+		hasOlderTerm := msg.LogTerm < last && s.role.shown != PreCandidate
 		mayBePrefix := msg.LogIndex < l.End && m.hasEntry(l, msg.LogIndex, msg.LogTerm) != Fails
 		behind := hasOlderTerm || mayBePrefix
 		isCurrent := msg.LogIndex == l.End && (msg.LogTerm == last || l.End == 0)

@@ -7,35 +7,39 @@ package spec
 // line shows the term itself.
 func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	if s.term.is(term) { // it has just read the term back from disk
-		s.storedTermUnknown = false
+		s.term.endReadBack()
 		m.decide(RestartKeepsTerm, Holds)
 		return
 	}
 	// Widen the range only now that it matters: a pending message may explain the higher term.
-	if term > s.term.Hi.N && m.roleChangesHaveLines() {
-		s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
+	if term > s.term.Hi.N && !m.missing.roleChanges {
+		s.term.upTo(s.received.highestTerm.N, s.received.highestTerm.By)
 	} else if term > s.term.Hi.N {
 		m.allowLaterTerms(s)
 	}
-	if term == s.term.Lo.N && !s.storedTermUnknown { // it has stayed in its term
-		s.term.Hi = s.term.Lo
+	if term == s.term.Lo.N && !s.term.isUnread { // it has stayed in its term
+		s.term.settle()
 		s.limitAppendsTo(term)
 		return
 	}
 	lo := s.term.Lo
 	// After missing lines its term is unknown. But the term on its disk is still a lower bound, unless it was removed and wiped.
-	if term < s.disk.term.N && !lo.hasLine() && !m.mayBeRemoved(s, s.lastLine) {
+	if term < s.disk.term.N && !lo.hasLine() && !m.mayBeRemoved(s, s.lines.last) {
 		lo = s.disk.term
-		s.storedTermUnknown = true
+		s.term.awaitReadBack()
 	}
-	if s.storedTermUnknown && term >= lo.N { // its first term after a restart is high enough
+	if s.term.isUnread && term >= lo.N { // its first term after a restart is high enough
 		m.decide(RestartKeepsTerm, m.restartOutcome(term < s.disk.crashedIn))
-		m.checkKeepsAskedTerm(s, term)
+		m.noteForgottenTerm(s, term)
 		m.noteEntriesLostWithTerm(s, term)
 	}
+	mayHaveLostTerm := term < lo.N && m.mayHaveRestartedUnseen(s)
+	if mayHaveLostTerm {
+		m.assumeRestart(s)
+	}
 	switch {
-	case term < lo.N && m.tryUnseenRestart(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
-	case term < lo.N && !s.storedTermUnknown && rule != nil: // the message is wrong, but its sender stays in its term
+	case mayHaveLostTerm && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
+	case term < lo.N && !s.term.isUnread && rule != nil: // the message is wrong, but its sender stays in its term
 		m.reportWrongTerm(s, term, rule)
 		return
 	case term < lo.N:
@@ -57,8 +61,8 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 			m.finish(b, sprintf("is in term %d", term), FieldTerm)
 		}
 	}
-	if s.highestTermReceived.N >= term {
-		m.noteAssumedDelivery(s, s.highestTermReceived.By)
+	if s.received.highestTerm.N >= term {
+		m.noteAssumedDelivery(s, s.received.highestTerm.By)
 	}
 	m.enter(s, term)
 }
@@ -67,7 +71,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 	switch {
 	case m.lineHasFinding:
-	case !s.storedTermUnknown: // the invariant Term Monotonicity reports it
+	case !s.term.isUnread: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		m.endChecks("I06")
 		m.fellFrom = lo
@@ -84,7 +88,7 @@ func (m *Machine) reportLowTerm(s *server, term uint64, lo Bound) {
 			b.Message = sprintf("server %s %s in term %d; it had been in term %d, which a restart must keep", m.Name(s.id), what, term, lo.N)
 		}
 		m.because(b, lo.By, sprintf("term %d", lo.N))
-		m.because(b, s.rolesBy, "")
+		m.because(b, s.role.by, "")
 		b.Allowed = sprintf("a term of at least %d", lo.N)
 		b.Help = "the server must store its term before it sends it (Raft Figure 2)"
 		m.finish(b, sprintf("is in term %d", term), FieldTerm)
@@ -113,49 +117,47 @@ func (m *Machine) enter(s *server, term uint64) {
 	// Close the previous term, while s.term still names it.
 	m.countAcknowledgements(s)
 	hadKnownTerm := s.term.Lo.hasLine()
-	if hadKnownTerm && term > s.term.Lo.N && len(s.leaderRequests.of) > 0 {
-		s.logs = m.logsAfterPending(s) // until now it may have acted on what it had received
+	if hadKnownTerm && term > s.term.Lo.N && len(s.received.fromLeaders.of) > 0 {
+		s.logs.replaceBy(m.logsAfterPending(s)) // until now it may have acted on what it had received
 	}
-	if hadKnownTerm && !s.storedTermUnknown && !m.lineHasFinding {
+	if hadKnownTerm && !s.term.isUnread && !m.lineHasFinding {
 		// reportLowTerm reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
-	readsBackShownTerm := s.storedTermUnknown && !s.term.open() // earlier lines have shown all that it did in those terms
+	readsBackShownTerm := s.term.isUnread && !s.term.open() // earlier lines have shown all that it did in those terms
 	if !hadKnownTerm && !readsBackShownTerm {
-		s.unseenLeaderTerm = term
+		s.led.allowUnseen(term)
 	}
 
 	// Begin the new term.
 	m.MaxTerm = max(m.MaxTerm, term)
 	m.highestTerm = max(m.highestTerm, term)
 	s.term.set(term, m.by)
-	m.setRolesIn(s, hadKnownTerm || s.storedTermUnknown)
-	s.useAnswersOf(term)
-	s.granted.Add(s.id)
-	s.nextSignatureIndex = 0
-	s.newerEntryIndex = 0
+	m.setRolesIn(s, hadKnownTerm || s.term.isUnread)
+	s.tally.use(term)
+	s.tally.granted.Add(s.id)
+	s.signatures.enterTerm()
+	s.unseen.dateBefore(0)
 	m.allowDroppingUnsigned(s)
-	enteredUnseen := !hadKnownTerm && !s.storedTermUnknown
-	termlessAnswers := s.highestTermReceived.N == Any // see [Machine.receiveWithoutTerm]
-	s.hasUnseenAnswers = enteredUnseen || termlessAnswers || !m.seesReceipts()
+	enteredUnseen := !hadKnownTerm && !s.term.isUnread
+	termlessAnswers := s.received.highestTerm.N == Any // see [Machine.receiveWithoutTerm]
+	s.unseen.beginCount(enteredUnseen || termlessAnswers || m.missing.wholeMessages)
 	m.setVotesIn(s, hadKnownTerm)
 }
 
 // setRolesIn sets the possible roles of s in a term that it has just entered. Without hadKnownTerm, s may have been in that term
 // for long, and so may have any role.
 func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
-	s.become(Follower, m.by)
+	s.role.become(Follower, m.by)
 	if m.by.kind() == Restart {
 		return // it has done nothing since
 	}
 	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.
-	if !m.roleChangesHaveLines() {
-		s.roles = everyRole &^ only(Leader)
-		s.role = UnknownRole
+	if m.missing.roleChanges {
+		s.role.leaveOpen(everyRole &^ only(Leader))
 	}
-	if !hadKnownTerm || s.hasUnseenAnswers && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
-		s.roles = everyRole
-		s.role = UnknownRole
+	if !hadKnownTerm || s.unseen.answers && m.missing.linesOf(ShowsReceives|ShowsRole|ShowsTerm) {
+		s.role.leaveOpen(everyRole)
 	}
 }
 
@@ -163,23 +165,26 @@ func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 // asked.
 func (m *Machine) setVotesIn(s *server, hadKnownTerm bool) {
 	term := s.term.Lo.N
-	s.vote = Votes{Any: !hadKnownTerm || s.hasUnseenRequests || s.voteRequests.incomplete(term), Of: SetOf(Nil), By: m.by}
-	if !m.roleChangesHaveLines() {
-		s.vote.Of.Add(s.id) // it may have campaigned
+	s.vote.cast(Nil, m.by)
+	if !hadKnownTerm || s.askedUnseen(term) {
+		s.vote.allowAny()
 	}
-	for i := range s.voteRequests.of {
-		r := &s.voteRequests.of[i]
+	if m.missing.roleChanges {
+		s.vote.allow(s.id) // it may have campaigned
+	}
+	for i := range s.received.fromCandidates.of {
+		r := &s.received.fromCandidates.of[i]
 		if r.Type != RequestVoteRequest || r.Term != term {
 			continue
 		}
 		// If terms are not always shown, it may have entered this one long ago, with a shorter log.
-		if m.Group.Shows&ShowsTerm == 0 || m.mayGrant(s, r) {
-			s.vote.Of.Add(r.From)
+		if m.missing.byDesign(ShowsTerm) || m.mayGrant(s, r) {
+			s.vote.allow(r.From)
 		}
 	}
-	if s.storedTermUnknown { // it restarted in this term and may have voted before
-		s.storedTermUnknown = false
-		s.vote.Any = true
+	if s.term.isUnread { // it restarted in this term and may have voted before
+		s.term.endReadBack()
+		s.vote.allowAny()
 	}
 	s.recallVote()
 }

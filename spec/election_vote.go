@@ -1,23 +1,32 @@
 package spec
 
-import "slices"
+// This file serves [Machine.handleRequestVoteRequest], the voter's side of an election (Raft §5.2, §5.4.1). However a trace shows a
+// vote, it becomes a [grant] for that action, so a new guard on votes belongs there. Only the votes in a trace that has nothing but RPCs
+// are judged without the machine, in replay/internal/msgcheck/votes.go.
 
-// This file checks the voter's side of an election (raft.tla HandleRequestVoteRequest, Raft §5.2, §5.4.1). A server votes once in
-// a term, for a candidate that has asked and whose log is up to date.
-//
-// A trace can show a vote in four ways. A new guard on votes must consider each:
-//
-//   - as a sent answer: [Machine.checkGrant]
-//   - as a value of votedFor: [Machine.claimVote]
-//   - as a new votedFor in a recording of states: also [Machine.checkVotesByShownLog] in states_causes.go
-//   - as a received answer whose send has no line: [Machine.judgeUnsentVote] in restart_candidate.go
-//
-// All four report an outdated candidate through [Machine.checkVotesUpToDate]. Other files judge the term of a grant (machine_send.go),
-// a candidate's vote for another server (states.go), whether a vote was stored and kept (restart_disk.go, restart_quorum.go), an
-// observer's vote (config_observers.go), and two votes in any order of lines (invariants/vote_once.go). Votes in a trace that has
-// only RPCs are judged without the machine, in replay/internal/msgcheck/votes.go.
-//
-// The id and the text of a new rule go into rules_votes.go, and its name at the end of [Rules] in rules.go.
+// voteForm is the way in which a line shows a vote.
+type voteForm uint8
+
+const (
+	remoteVote voteForm = iota // the voter casts it in another step than the one being replayed, so only the logs can be compared
+	sentVote                   // an answer that grants it
+	shownVote                  // a value of votedFor, which may be older than its line
+)
+
+// grant is a vote, and what its line can decide about it.
+type grant struct {
+	form      voteForm
+	candidate ID
+	term      uint64
+
+	request         *request // the candidate's last one in that term; nil if none has arrived
+	needsRequest    bool     // false for a candidate's own vote, and for one that earlier lines explain
+	offer           *request // has the candidate's log; nil if there is nothing to compare
+	logMayHaveGrown bool     // that of the voter, since the vote
+
+	votedAt    Ref   // of a sentVote: the line of the voter's previous vote
+	isPossible Truth // of a shownVote: whether earlier lines explain it
+}
 
 // logPlace marks a message that shows both the index and the term of a log position.
 const logPlace = MsgLogIndex | MsgLogTerm
@@ -27,33 +36,24 @@ func (m *Machine) receiveElectionMessage(s *server, msg *Message) {
 	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
 	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.highestTerm || !m.allShown())
 	if msg.updatesTerm() || mayBeOwnTerm {
-		s.highestTermReceived.raise(msg.Term, m.by)
+		s.received.highestTerm.raise(msg.Term, m.by)
 	}
 	if msg.relaysCommit() {
-		s.commitFromVotes = max(s.commitFromVotes, msg.Commit)
-		s.commit.upTo(msg.Commit, m.by)
-		s.commitLimit.raise(msg.Commit, m.by)
+		s.commit.hearVote(msg.Commit, m.by)
 	}
-	switch msg.Type {
-	case RequestVoteRequest, PreVoteRequest:
-		if len(s.voteRequests.of) == maxRequests { // drop stale requests before the inbox overflows
-			s.voteRequests.of = slices.DeleteFunc(s.voteRequests.of, func(r request) bool { return r.Term < s.term.Lo.N })
+	if msg.Type == RequestVoteRequest || msg.Type == PreVoteRequest {
+		if len(s.received.fromCandidates.of) == maxRequests { // drop stale requests before the inbox overflows
+			s.received.fromCandidates.dropIf(func(r *request) bool { return r.Term < s.term.Lo.N })
 		}
-		// If the answer will have no line, judgeUnsentVote needs to know whether s had to refuse every copy of this request.
-		earlier := s.voteRequests.last(msg.Type, msg.From, msg.Term)
+		// If the answer will have no line, replayUnsentVote needs to know whether s had to refuse every copy of this request.
+		earlier := s.received.fromCandidates.last(msg.Type, msg.From, msg.Term)
 		mayBeGranted := earlier != nil && !earlier.wasBehindOnArrival
-		r := s.voteRequests.add(msg, m.by)
+		r := s.received.fromCandidates.add(msg, m.by)
 		r.wasBehindOnArrival = m.Group.Profile.VoteAnswersUnsent && !mayBeGranted && !m.mayGrant(s, r)
 		// A request for a later term waits in the inbox until s enters that term; see [Machine.setVotesIn].
 		asksNow := msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N
 		if asksNow && s.vote.may(Nil) && m.mayGrant(s, r) {
-			s.vote.Of.Add(msg.From)
-		}
-	case RequestVoteResponse:
-		if msg.Success || msg.Has&MsgSuccess == 0 { // a result that is not shown may be a grant
-			if a := m.answersIn(s, msg.Term); a != nil {
-				a.granted.Add(msg.From)
-			}
+			s.vote.allow(msg.From)
 		}
 	}
 }
@@ -63,74 +63,97 @@ func (m *Machine) claimVote(s *server, c *State) {
 	candidate := c.VotedFor
 	if s.vote.is(candidate) {
 		m.decide(VoteKept, Holds)
-		if s.vote.By.Ref < s.startedAt { // unchanged by the restart
-			s.vote.By = m.by
+		if s.vote.By.Ref < s.lines.start { // unchanged by the restart
+			s.vote.cast(candidate, m.by)
 			if _, proven := s.disk.vote(s.term.Lo.N); proven {
 				m.decide(RestartKeepsVote, Holds)
 			}
 		}
 		return
 	}
-	truth := m.explainVote(s, c)
-	request := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N)
+	g := grant{form: shownVote, candidate: candidate, isPossible: m.explainVote(s, c)}
+	g.term = s.term.Lo.N
+	g.request = s.received.fromCandidates.last(RequestVoteRequest, candidate, g.term)
 	switch {
-	case truth != Fails && request != nil && m.impliesMessages():
-		// No line shows the answer, so the rule is counted here. It cannot fail, since the log may have grown after the vote.
-		const mayHaveGrown = true
-		m.decide(UpToDate, m.upToDate(s, request).unless(mayHaveGrown))
-	case truth == Fails && s.vote.may(Nil): // it was free to vote, but not for this candidate
-		m.checkVote(s, candidate, s.term.Lo.N, request)
-		brokeHiddenRule := m.isFaulty() && !m.lineHasFinding
-		truth = truth.unless(brokeHiddenRule) // it has changed no vote, so that must not be reported instead
+	case g.isPossible != Fails && m.missing.impliedMessages: // no line shows the answer, so the logs are compared here
+		g.offer, g.logMayHaveGrown = g.request, true
+	case g.isPossible == Fails && s.vote.may(Nil): // it was free to vote, but not for this candidate
+		g.offer, g.needsRequest = g.request, true
 	}
-	m.decideVoteKept(s, candidate, truth)
-	s.vote = votedFor(candidate, m.by)
+	m.handleRequestVoteRequest(s, g)
 }
 
-// explainVote reports whether s may have the vote in c. If need be, it assumes a restart that lost an unwritten vote, or a later term
+// explainVote returns whether s may have the vote in c. If need be, it assumes a restart that lost an unwritten vote, or a later term
 // that no line has shown.
 func (m *Machine) explainVote(s *server, c *State) Truth {
-	isPossible := m.mayHaveVoted(s, c.VotedFor)
-	if !isPossible && m.tryRestartInTerm(s) {
-		isPossible = m.mayHaveVoted(s, c.VotedFor)
+	if !m.mayHaveVoted(s, c.VotedFor) && m.mayHaveRestartedUnseen(s) {
+		m.assumeRestartInTerm(s)
 	}
-	switch {
-	case !isPossible:
-		return Fails.unless(m.tryLaterTerm(s, c))
-	case s.vote.Any: // nothing was known of its vote
-		return Unknown
+	if m.mayHaveVoted(s, c.VotedFor) {
+		return Holds.ifKnown(!s.vote.Any)
 	}
-	return Holds
+	isInLaterTerm := m.tryLaterTerm(s, c)
+	return Fails.unless(isInLaterTerm)
 }
 
-// decideVoteKept counts whether s may show a vote for a candidate. If not, it reports that s has changed its vote, or lost it in a restart.
-func (m *Machine) decideVoteKept(s *server, candidate ID, truth Truth) {
+// checkVoteKept checks that a shown vote replaces no other, within a term or across a restart.
+func (m *Machine) checkVoteKept(s *server, g *grant) {
 	rule := VoteKept
-	term := s.term.Lo.N
-	given, proven := s.disk.vote(term)
-	if proven && s.vote.By.Ref < s.startedAt && m.Group.Shows&ShowsRestart != 0 { // otherwise a restart is only a guess
+	_, isProven := s.disk.vote(g.term)
+	if isProven && s.vote.By.Ref < s.lines.start && !m.missing.byDesign(ShowsRestart) { // otherwise a restart is only a guess
 		rule = RestartKeepsVote
 	}
-	if b := m.breaks(rule, s, truth); b != nil {
-		was, _ := s.vote.one()
-		b.Message = sprintf("server %s shows votedFor %s in term %d; it had voted for %s in that term",
-			m.Name(s.id), m.Name(candidate), term, m.Name(was))
-		if was == s.id && s.vote.By.Ref == m.ref { // only this step implies that vote
-			b.Message = sprintf("server %s shows votedFor %s in term %d; as %s it must have voted for itself",
-				m.Name(s.id), m.Name(candidate), term, s.role)
-		}
-		if rule == RestartKeepsVote {
-			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
-				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
-			if !m.lineIsState { // no state shows that a vote has arrived
-				b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
-			}
-			b.Help = "the server must store its vote before it answers (Raft Figure 2)"
-			m.because(b, s.rolesBy, "")
-		}
-		b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
-		m.finish(b, sprintf("shows votedFor %s", m.Name(candidate)), FieldTerm, FieldVote)
+	brokeHiddenRule := g.needsRequest && m.isFaulty() && !m.lineHasFinding // it has changed no vote, so that must not be reported instead
+	if b := m.breaks(rule, s, g.isPossible.unless(brokeHiddenRule)); b != nil {
+		m.reportChangedVote(b, s, g.candidate)
 	}
+}
+
+// prepareGrant returns the vote in an answer that s sends. If s has voted otherwise, it first assumes a restart that has lost that vote.
+func (m *Machine) prepareGrant(s *server, msg *Message) grant {
+	// If s has won this term as the only voter, its vote is spent, even if a crash has lost it.
+	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
+		s.vote.cast(s.id, won.By)
+	}
+	g := grant{form: sentVote, candidate: msg.To, term: msg.Term, votedAt: s.vote.By.Ref}
+	if !s.vote.isFreeFor(msg.To) && m.mayHaveRestartedUnseen(s) {
+		m.assumeRestartInTerm(s)
+	}
+	g.request = s.received.fromCandidates.last(RequestVoteRequest, msg.To, msg.Term)
+
+	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
+	unasked := g.request == nil && s.role.possible.has(Candidate)
+	repeated := s.vote.may(s.id) && (g.request == nil || !m.mayGrant(s, g.request))
+	if msg.To == s.id && (unasked || repeated) {
+		return g
+	}
+	g.offer, g.needsRequest = g.request, true
+	if g.offer == nil { // some lines show the candidate's log in the answer
+		g.offer = &request{Message: Message{Has: msg.Has, From: msg.To, Term: msg.Term, LogIndex: msg.LogIndex, LogTerm: msg.LogTerm}}
+	}
+	return g
+}
+
+// noteRequestGranted records what a vote says about its request and about the role of s.
+func (m *Machine) noteRequestGranted(s *server, g *grant) {
+	if !g.needsRequest {
+		return
+	}
+	if g.request != nil {
+		m.noteAssumedDelivery(s, g.request.by)
+	}
+	if g.form != sentVote {
+		return
+	}
+	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
+		s.role.infer(Follower, m.by)
+	}
+	m.noteLogVotedFor(s, &m.action.Message)
+}
+
+// mayLackVoteRequest reports whether a request of a term may have reached s without being in its inbox.
+func (m *Machine) mayLackVoteRequest(s *server, term uint64) bool {
+	return s.askedUnseen(term) || m.missing.wholeMessages
 }
 
 // mayHaveVoted reports whether s may have voted for a candidate: a line showed that vote, or s had not voted and the
@@ -141,67 +164,18 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 		return true
 	case !s.vote.may(Nil):
 		return false
-	case candidate == s.id && s.roles.has(Candidate):
+	case candidate == s.id && s.role.possible.has(Candidate):
 		return true // its request to itself need not have a line
-	case candidate == s.id && s.timeoutTerm == s.term.Lo.N && !m.believes(ShowsSends):
+	case candidate == s.id && s.campaigns.lastTerm == s.term.Lo.N && m.missing.linesOf(ShowsSends):
 		return true // it has campaigned in this term, and may have voted before it stepped down
 	}
-	r := s.voteRequests.last(RequestVoteRequest, candidate, s.term.Lo.N)
+	r := s.received.fromCandidates.last(RequestVoteRequest, candidate, s.term.Lo.N)
 	return s.askedUnseen(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
 }
 
 // askedUnseen reports whether s may have a vote request of a term that is not in its inbox.
 func (s *server) askedUnseen(term uint64) bool {
-	return s.hasUnseenRequests || s.voteRequests.incomplete(term)
-}
-
-// checkGrant checks an answer that grants a vote (HandleRequestVoteRequest).
-func (m *Machine) checkGrant(s *server, msg *Message) {
-	// If s has won this term as the only voter, its vote is spent, even if a crash has lost it.
-	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
-		s.vote = votedFor(s.id, won.By)
-	}
-	votedAt := s.vote.By.Ref
-	// Granting the same candidate again is allowed, because a request can be repeated.
-	mayVote := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
-	truth := Is(mayVote())
-	if truth == Fails && m.tryRestartInTerm(s) { // a restart without a line may have lost an unstored vote
-		truth = Is(mayVote())
-	}
-	if s.vote.Any {
-		truth = Unknown
-	}
-	r := s.voteRequests.last(RequestVoteRequest, msg.To, msg.Term)
-	if b := m.breaks(OneVotePerTerm, s, truth); b != nil {
-		was, _ := s.vote.one()
-		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s",
-			m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
-		m.becauseSent(b, r)
-		b.Allowed = sprintf("%s → %s reject (term %d), or any grant after %s reaches term ≥ %d",
-			m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
-		b.Help = "the usual cause is a server that grants a vote without testing votedFor, or clears votedFor within a term, as when a candidate steps down"
-		if mayHaveRestarted := votedAt < s.startedAt; mayHaveRestarted {
-			b.Help = sprintf("a restart of %s that lost its vote would look like this. Without one, %s", m.Name(s.id), b.Help)
-		}
-		m.finish(b, "grants in the same term to another candidate", FieldTerm, FieldVote, FieldMessageTerm, FieldMessageResult)
-	}
-	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
-	unasked := r == nil && s.roles.has(Candidate)
-	repeated := s.vote.may(s.id) && (r == nil || !m.mayGrant(s, r))
-	ownVote := msg.To == s.id && (unasked || repeated)
-	s.vote = votedFor(msg.To, m.by)
-	if ownVote {
-		return
-	}
-	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
-		s.inferRole(Follower, m.by)
-	}
-	m.checkVote(s, msg.To, msg.Term, r)
-	m.noteLogVotedFor(s, msg)
-	if r == nil { // some lines show the candidate's log in the answer
-		asks := Message{Has: msg.Has, From: msg.To, Term: msg.Term, LogIndex: msg.LogIndex, LogTerm: msg.LogTerm}
-		m.checkVotesUpToDate(s, &request{Message: asks}, UpToDate, "its vote")
-	}
+	return s.unseen.requests || s.received.fromCandidates.incomplete(term)
 }
 
 // checkPreVote checks an answer that grants a pre-vote. If it may answer several requests, one that s may grant is enough.
@@ -210,53 +184,23 @@ func (m *Machine) checkPreVote(s *server, msg *Message) {
 		return
 	}
 	var r *request
-	for i := range s.voteRequests.of {
+	for i := range s.received.fromCandidates.of {
 		// The answer carries the term of the request, or the voter's own, which is lower.
-		o := &s.voteRequests.of[i]
+		o := &s.received.fromCandidates.of[i]
 		answered := o.Type == PreVoteRequest && o.From == msg.To && o.Term >= msg.Term
 		if answered && (r == nil || !m.mayGrant(s, r)) {
 			r = o
 		}
 	}
-	m.checkVotesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
-}
-
-// checkVote checks that a vote answers a request, r, and that the candidate's log is good enough.
-func (m *Machine) checkVote(s *server, candidate ID, term uint64, r *request) {
-	if r != nil {
-		m.decide(GrantAnswersRequest, Holds)
-		m.noteAssumedDelivery(s, r.by)
-		m.checkVotesUpToDate(s, r, UpToDate, "its vote")
-		return
-	}
-	truth := Fails.unless(s.askedUnseen(term) || !m.seesReceipts())
-	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
-		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term",
-			m.Name(s.id), m.Name(candidate), term)
-		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
-	}
-}
-
-// checkVotesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
-func (m *Machine) checkVotesUpToDate(s *server, r *request, rule *Rule, grant string) {
-	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
-		own, ends := m.weakestLogText(&s.logs), "ends at"
-		if own != m.logsText(&s.logs) {
-			ends = "reaches at least"
-		}
-		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own %s %s and is more up to date",
-			m.Name(s.id), grant, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), ends, own)
-		m.becauseSent(b, r)
-		b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later",
-			m.Name(s.id), m.Name(r.From), r.Term, own)
-		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)
+	if b := m.breaks(PreVoteUpToDate, s, m.upToDate(s, r)); b != nil {
+		m.reportOutdatedCandidate(b, s, &grant{offer: r}, "a pre-vote")
 	}
 }
 
 // mayGrant reports whether the log of a candidate may be good enough for s.
 func (m *Machine) mayGrant(s *server, r *request) bool { return m.upToDate(s, r) != Fails }
 
-// upToDate is the guard of the vote: the log of the candidate is at least as up to date
+// upToDate is logOk: the log of the candidate is at least as up to date
 // as that of s. It fails only if it does for every log that s may have.
 func (m *Machine) upToDate(s *server, r *request) Truth {
 	if r == nil || r.Has&logPlace != logPlace {

@@ -1,17 +1,12 @@
 package spec
 
-import (
-	"slices"
-
-	"github.com/tracecheck/tracecheck/internal/conventions"
-)
+import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // This file widens the possible states of a server by what it may have done between two of its lines: an election, an append or a
 // restart. If the trace promises a line for every step, that is almost nothing.
 //
-// m.believes(ShowsVote) means that every vote has a line: the adapter promises that, and the machine's [Reading] trusts the promise.
-// For each promise that is not believed, [Machine.widenByUnloggedSteps] widens a variable before the line is judged. The try
-// methods run later, and only for a value that nothing else explains.
+// For each kind of line that may be missing, [Machine.widenByUnloggedSteps] widens a variable before the line is judged. The try and
+// assume methods run later, and only for a value that nothing else explains.
 
 // everything is what a trace must promise so that nothing happens between two lines.
 const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSends | ShowsLastIndex | ShowsConfig |
@@ -20,32 +15,32 @@ const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSend
 // widenByUnloggedSteps widens the state of s by the steps that the trace does not promise to show.
 func (m *Machine) widenByUnloggedSteps(s *server) {
 	// The snapshot and the state machine.
-	if !m.believes(ShowsSnapshots) {
+	if m.missing.linesOf(ShowsSnapshots) {
 		s.snapshot.covers.upTo(Any, m.by)
 	}
 	switch {
-	case m.believes(ShowsApply|ShowsRestart) || !s.applied.shown(): // lastApplied changes only on lines, or is unknown anyway
-	case m.believes(ShowsApply|ShowsReceives) && m.Group.Recorded: // a restart without a line can only take the state machine back
-		s.applied.Lo = Bound{}
+	case !m.missing.linesOf(ShowsApply|ShowsRestart) || !s.applied.shown(): // lastApplied changes only on lines, or is unknown anyway
+	case !m.missing.linesOf(ShowsApply|ShowsReceives) && m.Group.Recorded: // a restart without a line can only take the state machine back
+		s.applied.floorAt(Bound{})
 	default:
-		s.applied = unbounded
+		s.applied.forget()
 	}
-	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.hasUnseenRequests { // all other steps have lines
+	if !m.missing.linesOf(everything&^(ShowsSnapshots|ShowsApply)) && !s.unseen.requests { // all other steps have lines
 		return
 	}
 
 	// Messages and restarts.
-	if !m.seesReceipts() {
-		s.hasUnseenRequests = true
-		s.hasUnseenAnswers = true
+	if m.missing.wholeMessages {
+		s.unseen.allowRequests()
+		s.unseen.allowAnswers()
 	}
 	stillLeads := m.hasConvention(conventions.Restarts) && m.action.After.Role == Leader && m.inOwnTerm(s)
-	if !m.believes(ShowsRestart) && !stillLeads {
-		s.commit.Lo.N = 0 // a restart forgets it
+	if m.missing.linesOf(ShowsRestart) && !stillLeads {
+		s.commit.floorAt(Bound{0, s.commit.Lo.By}) // a restart forgets it
 	}
 
 	// Elections. If each message has a line at one end, those lines limit what s can have won.
-	if m.deliversOnSend() {
+	if m.missing.oneEndOfMessages {
 		m.allowOwnSteps(s)
 		return
 	}
@@ -56,28 +51,28 @@ func (m *Machine) widenByUnloggedSteps(s *server) {
 // allowUnseenElections widens the term, the role, the vote and the configuration of s, as far as they may change without a line.
 func (m *Machine) allowUnseenElections(s *server) {
 	// Whole elections may be hidden: s may have won one and appended entries.
-	if !m.believes(ShowsRole | ShowsTerm) {
-		if s.roles != only(Leader) || !m.believes(ShowsTerm) { // otherwise it can have led only its present term
-			s.allowAppendsIn(Any)
+	if m.missing.linesOf(ShowsRole | ShowsTerm) {
+		if s.role.possible != only(Leader) || m.missing.linesOf(ShowsTerm) { // otherwise it can have led only its present term
+			s.logs.allowAppendsIn(Any)
 		}
-		s.roles = everyRole
-		s.hasUnseenAnswers = true
+		s.role.allow(everyRole)
+		s.unseen.allowAnswers()
 		s.term.upTo(Any, m.by)
 	}
-	if !m.believes(ShowsVote) && s.vote.may(Nil) { // a known vote stays for the rest of the term
-		s.vote.Any = true
+	if m.missing.linesOf(ShowsVote) && s.vote.may(Nil) { // a known vote stays for the rest of the term
+		s.vote.allowAny()
 	}
-	if !m.believes(ShowsConfig) {
-		s.configs = [2]ConfigID{} // unknown
+	if m.missing.linesOf(ShowsConfig) {
+		s.voters.countBy(0, 0) // unknown
 	}
 }
 
 // allowDroppingUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
 // keeps them.
 func (m *Machine) allowDroppingUnsigned(s *server) {
-	if m.Group.Profile.SignedCommits && s.roles != only(Leader) {
+	if m.Group.Profile.SignedCommits && s.role.possible != only(Leader) {
 		for i := range s.logs.all() {
-			s.logs.of[i].setShortestEnd(s.committableIndex)
+			s.logs.of[i].setShortestEnd(s.signatures.last)
 		}
 	}
 }
@@ -86,53 +81,26 @@ func (m *Machine) allowDroppingUnsigned(s *server) {
 // or its receipt.
 func (m *Machine) allowOwnSteps(s *server) {
 	s.term.upTo(Any, m.by)
-	if m.Group.Shows&ShowsConfig == 0 {
-		s.configs = [2]ConfigID{} // unknown
+	if m.missing.byDesign(ShowsConfig) {
+		s.voters.countBy(0, 0) // unknown
 	}
 	// It can campaign by itself. But to lead it needs votes, and those would have left a line.
-	mayHaveUnseenVotes := s.hasUnseenAnswers || m.votesUnseen()
-	mayLead := s.roles.has(Leader) || mayHaveUnseenVotes || m.mayWin(s) != Fails
-	s.roles |= everyRole &^ only(Leader)
+	mayHaveUnseenVotes := s.unseen.answers || m.votesUnseen()
+	mayLead := s.role.possible.has(Leader) || mayHaveUnseenVotes || m.mayWin(s) != Fails
+	s.role.allow(everyRole &^ only(Leader))
 	if mayLead {
-		s.roles = everyRole
-		s.matchOf(s.id).upTo(Any, m.by) // a leader counts its own log without a message
-		s.allowAppendsIn(Any)
+		s.role.allow(everyRole)
+		s.tally.matchOf(s.id).upTo(Any, m.by) // a leader counts its own log without a message
+		s.logs.allowAppendsIn(Any)
 	}
 	m.allowUnseenRequests(s)
-}
-
-// stopAppending notes that the log of s no longer grows by entries of its own.
-func (s *server) stopAppending() { s.allowAppendsIn(0) }
-
-// allowAppendsIn lets the log of s grow without a line, by entries that it appends as leader of a term. That term may be [Any].
-func (s *server) allowAppendsIn(term uint64) {
-	if l, one := s.logs.one(); one {
-		l.Led = term
-		return
-	}
-	all := s.logs.all()
-	s.logs.n = 0
-	for _, l := range all {
-		l.Led = term
-		s.logs.add(l) // merges logs that differed only in Led
-	}
-}
-
-// forgetEndIfLed makes the end of the log unknown if s may have appended entries as leader of any term but one.
-// [Log.Led] holds only one term, so call this before it is overwritten.
-func (s *server) forgetEndIfLed(except uint64) {
-	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.mayBeLonger() && l.Led != except {
-			l.End = Any
-		}
-	}
 }
 
 // limitAppendsTo records that s is still in the same term. So any entries it appended as leader have that term,
 // unless its log was last shown in an earlier one.
 func (s *server) limitAppendsTo(term uint64) {
 	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.Led == Any && s.logEndTerm == term {
+		if l := &s.logs.of[i]; l.Led == Any && s.lines.logTerm == term {
 			l.Led = term
 		}
 	}
@@ -141,11 +109,11 @@ func (s *server) limitAppendsTo(term uint64) {
 // allowLaterTerms widens the term of s to those that it may have entered by now.
 func (m *Machine) allowLaterTerms(s *server) {
 	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
-	s.term.upTo(s.highestTermReceived.N, s.highestTermReceived.By)
-	s.term.upTo(s.chunksReceivedTerm.N, s.chunksReceivedTerm.By)
-	seesItsSteps := !s.hasUnseenRequests && m.believes(ShowsReceives|ShowsRole|ShowsTerm)
-	awaitsChunkAnswers := s.chunksSentTerm != 0 && s.chunksSentTerm >= s.term.Lo.N // only the first chunk of a snapshot has lines
-	everyKindShown := m.believes(ShowsPreVote) && !m.electionsOnly() && !awaitsChunkAnswers
+	s.term.upTo(s.received.highestTerm.N, s.received.highestTerm.By)
+	s.term.upTo(s.received.chunksTerm.N, s.received.chunksTerm.By)
+	seesItsSteps := !s.unseen.requests && !m.missing.linesOf(ShowsReceives|ShowsRole|ShowsTerm)
+	awaitsChunkAnswers := s.led.chunksTerm != 0 && s.led.chunksTerm >= s.term.Lo.N // only the first chunk of a snapshot has lines
+	everyKindShown := !m.missing.linesOf(ShowsPreVote) && !m.electionsOnly() && !awaitsChunkAnswers
 	switch {
 	case seesItsSteps && everyKindShown: // every message that can carry a term is shown, so the highest of them is the limit
 	case seesItsSteps && m.allShown() && m.action.Flags&(Unplaced|Ahead) == 0:
@@ -163,21 +131,12 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 	return term <= b && m.leaderOf(b) == Nil
 }
 
-// allShown reports whether every server that a line names has all its lines in this group. A single server may
-// have peers that no line names.
-func (m *Machine) allShown() bool {
-	lacksLines := func(s *server) bool { return s == nil || !s.hasLines }
-	g := m.Group
-	allNamed := !g.Split && (g.Servers() > 1 || g.Declared())
-	return allNamed && len(m.servers) > g.Servers() && !slices.ContainsFunc(m.servers[1:], lacksLines) // id 0 is Nil
-}
-
 // tryLaterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
 // if a new term would have a line, if c shows the term, or if s is still in its old term after the step.
 func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	after := &m.action.After
 	staysInTerm := after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N
-	if m.roleChangesHaveLines() || c.Has&HasTerm != 0 || staysInTerm {
+	if !m.missing.roleChanges || c.Has&HasTerm != 0 || staysInTerm {
 		return false
 	}
 	m.allowLaterTerms(s)
@@ -187,44 +146,41 @@ func (m *Machine) tryLaterTerm(s *server, c *State) bool {
 	// We know only that the term is higher, so any role and any vote are possible in it.
 	hi := s.term.Hi
 	m.enter(s, s.term.Lo.N+1)
-	s.term.Hi = hi
-	s.roles = everyRole
-	s.vote = Votes{Any: true, By: m.by}
-	s.hasUnseenAnswers = true
+	s.term.capAt(hi)
+	s.role.allow(everyRole)
+	s.vote.forget(m.by)
+	s.unseen.allowAnswers()
 	return true
 }
 
-// tryUnseenRestart tries to explain a claim by a restart without a line, and reports whether that is possible. The
-// server keeps its disk. It assumes at most one restart per line.
-func (m *Machine) tryUnseenRestart(s *server) bool {
-	restartsHaveLines := m.believes(ShowsRestart) || m.hasConvention(conventions.Restarts)
-	alreadyAssumed := s.restartedAt == m.ref
-	showedStateBefore := m.showedStateBefore // no restart fits between that state and the step
-	if restartsHaveLines || alreadyAssumed || showedStateBefore {
-		return false
-	}
-	s.restartedAt = m.ref
-	m.crash(s, &State{}, false)
-	s.storedTermUnknown = false
-	if m.mayBeRemoved(s, s.lastLine) { // it may have come back under its old name, with an empty disk
+// mayHaveRestartedUnseen reports whether a restart without a line may explain a claim of s.
+func (m *Machine) mayHaveRestartedUnseen(s *server) bool {
+	restartsHaveLines := !m.missing.linesOf(ShowsRestart) || m.hasConvention(conventions.Restarts)
+	return !restartsHaveLines &&
+		s.lines.assumedStart != m.ref && // a second one explains nothing more
+		!m.showedStateBefore // no restart fits between that state and the step
+}
+
+// assumeRestart replays such a restart. The server keeps its disk.
+func (m *Machine) assumeRestart(s *server) {
+	m.restart(s, &State{}, false)
+	s.term.endReadBack()
+	if m.mayBeRemoved(s, s.lines.last) { // it may have come back under its old name, with an empty disk
 		m.startFresh(s)
 		s.unbound()
 	}
-	return true
 }
 
-// tryRestartInTerm is [Machine.tryUnseenRestart] for a claim that is judged after the term,
+// assumeRestartInTerm is [Machine.assumeRestart] for a claim that is judged after the term,
 // the role and the configuration of its line.
-func (m *Machine) tryRestartInTerm(s *server) bool {
-	was := *s
-	if !m.tryUnseenRestart(s) {
-		return false
-	}
+func (m *Machine) assumeRestartInTerm(s *server) {
+	term, roles, configs := s.term, s.role.possible, s.voters.configs
+	m.assumeRestart(s)
 	// This line has already settled these three. The restart must not undo that.
-	s.term = was.term
-	s.roles = was.roles
-	s.configs = was.configs
-	s.vote = Votes{Any: true, By: m.by}
+	s.term.floorAt(term.Lo)
+	s.term.capAt(term.Hi)
+	s.role.allowOnly(roles)
+	s.voters.countBy(configs[beforeLine], configs[onLine])
+	s.vote.forget(m.by)
 	s.recallVote()
-	return true
 }

@@ -9,7 +9,7 @@ import (
 // if no line repeats the voters after a restart, a snapshot or a truncation.
 //
 // The opaque prefix of a log is the part that may hold configuration entries which no line has shown. A server's base configuration,
-// s.founding, stands for that prefix; see config_from_log.go. m.firstConfig has the voters of the group's first election. The two may
+// s.voters.base, stands for that prefix; see config_from_log.go. m.firstConfig has the voters of the group's first election. The two may
 // differ for a newcomer, which is a server that was started in order to join the group.
 
 // configHistory returns the configurations in a log of s, the last one first, as far back as all are known. The one with
@@ -69,9 +69,9 @@ func (m *Machine) configUpTo(s *server, log Tip, index uint64) *founding {
 // firstConfigOf returns the configuration that s has before its first configuration entry, or nil if that is not known. A
 // snapshot replaces the configuration with which s was started by the leader's.
 func (m *Machine) firstConfigOf(s *server) *founding {
-	own, ofGroup := &s.founding, &m.firstConfig
+	own, ofGroup := &s.voters.base, &m.firstConfig
 	startedOtherwise := func(o *server) bool {
-		return o != nil && o.founding.config != 0 && !m.sameVoters(o.founding.config, own.config)
+		return o != nil && o.voters.base.config != 0 && !m.sameVoters(o.voters.base.config, own.config)
 	}
 	switch {
 	case !s.snapshot.mayHaveArrived() || !slices.ContainsFunc(m.servers, startedOtherwise): // no snapshot can have changed it
@@ -90,7 +90,7 @@ func (m *Machine) firstConfigOf(s *server) *founding {
 func (m *Machine) recallConfig(s *server) {
 	l, one := s.logs.one()
 	logIsKnown := one && !l.mayBeLonger() // a leader may have appended a configuration since
-	if s.configs[beforeLine] != 0 || !logIsKnown || !m.believes(ShowsConfigLog) {
+	if s.voters.configs[beforeLine] != 0 || !logIsKnown || m.missing.linesOf(ShowsConfigLog) {
 		return
 	}
 	history := m.configHistory(s, l)
@@ -99,10 +99,9 @@ func (m *Machine) recallConfig(s *server) {
 	}
 	last := &history[0]
 	if s.config() == 0 { // the current line shows none either
-		s.configs[onLine], s.configIndex, s.configRun = last.config, last.tip.Index, last.tip.Run
-		s.configSince = Mark{last.ref, deedOf(&Action{Server: last.by})}
+		s.voters.follow(last)
 	}
-	s.configs[beforeLine] = last.config
+	s.voters.countBy(last.config, s.config())
 }
 
 // lastChange returns the entry that brought the present voters into a log of s, and the configuration before it. Both are
@@ -145,7 +144,7 @@ func (m *Machine) isOnlyOfNewcomers(c ConfigID) bool {
 	for _, s := range m.servers {
 		switch {
 		case s == nil: // an unused id
-		case s.founding.config == c && m.isBeforeLeaders(s.founding.tip):
+		case s.voters.base.config == c && m.isBeforeLeaders(s.voters.base.tip):
 			hasNewcomer = true
 		case s.config() == c: // it may have that from an entry which no line shows
 			return false
@@ -156,10 +155,10 @@ func (m *Machine) isOnlyOfNewcomers(c ConfigID) bool {
 
 // forgetBaseConfig drops the base configuration of s. If s was started with it, [Machine.isOnlyOfNewcomers] still needs to know that.
 func (m *Machine) forgetBaseConfig(s *server) {
-	if f := &s.founding; f.config != 0 && m.isBeforeLeaders(f.tip) {
+	if f := &s.voters.base; f.config != 0 && m.isBeforeLeaders(f.tip) {
 		m.trail(f.config).ofNewcomer = true
 	}
-	s.founding = founding{}
+	s.voters.dropBase()
 }
 
 // isBeforeLeaders reports whether a log has no entry that a leader wrote.

@@ -58,13 +58,8 @@ func (m *Machine) hasConvention(c conventions.Convention) bool { return m.Group.
 // learn records what a step has proved about a convention.
 func (m *Machine) learn(c conventions.Convention, holds bool) {
 	m.Group.Adopt(m.Group.Conventions.Learning(c, holds))
+	m.decideMissing()
 }
-
-// impliesMessages reports whether messages may arrive without a line, even if no line is missing.
-func (m *Machine) impliesMessages() bool { return m.Group.Implied != 0 }
-
-// implies reports whether one kind of message or write may lack its line.
-func (m *Machine) implies(kind Implied) bool { return m.Group.Implied&kind != 0 }
 
 // hidesAppends reports whether a leader has appended entries whose indexes no line shows.
 func (m *Machine) hidesAppends() bool { return m.Group.Conventions.Denies(conventions.LeaderIndexes) }

@@ -34,37 +34,49 @@ func (m *Machine) tracksProposals() bool {
 // countProposal notes a proposal of leader s.
 func (m *Machine) countProposal(s *server, a *Action) {
 	p := &s.proposals
-	p.pending += uint64(max(len(a.Entries), 1))
+	p.add(uint64(max(len(a.Entries), 1)))
 	if a.Kind != ChangeConfiguration {
 		return
 	}
 	// With DisableConfChangeValidation a leader takes changes while earlier ones wait. Which of them ends which is unknown.
 	earlierOnesDone := p.term != s.term.Lo.N || p.unproposed == 0 && s.commit.Lo.N >= p.change
-	if earlierOnesDone && m.isSimpleConfig(s.config()) {
-		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: s.term.Lo.N} // a new change begins
-	} else {
-		p.allowNextChange(m.by)
-	}
-	p.change = p.logEnd + p.pending
+	p.addChange(s.term.Lo.N, earlierOnesDone && m.isSimpleConfig(s.config()), m.by)
 	if hidesVoters := len(a.Entries) == 0 || a.Entries[0].Config == 0; hidesVoters { // they will show when the change is applied
 		m.noteProposal(s, p.logEnd+1)
 	}
 }
 
+func (p *proposals) add(entries uint64) { p.pending += entries }
+
+// addChange notes that the last proposal is a change, which either begins anew or follows one that is under way.
+func (p *proposals) addChange(term uint64, beginsAnew bool, by Mark) {
+	if beginsAnew {
+		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: term}
+	} else {
+		p.allowNextChange(by)
+	}
+	p.change = p.logEnd + p.pending
+}
+
 // compareGrowth notes a line that shows the end of the log of leader s.
 func (m *Machine) compareGrowth(s *server, index uint64) {
-	p := &s.proposals
-	isChanging, proposedEnd := p.term != 0, p.logEnd+p.pending
-	if isChanging && index > proposedEnd { // the log has grown by more than was proposed
-		p.allowNextChange(m.by)
+	firstNew := s.proposals.logEnd + 1
+	hasUnproposed := s.proposals.growTo(index, m.by)
+	if hasUnproposed && m.isJoint(s.config()) && s.term.is(s.proposals.term) {
+		m.noteProposal(s, firstNew)
+	}
+}
+
+// growTo takes the end of the log, and reports whether it has grown by more than was proposed during a change.
+func (p *proposals) growTo(index uint64, by Mark) (hasUnproposed bool) {
+	proposedEnd := p.logEnd + p.pending
+	if hasUnproposed = p.term != 0 && index > proposedEnd; hasUnproposed {
+		p.allowNextChange(by)
 		p.change = index
 		p.unproposed += index - proposedEnd
-		if m.isJoint(s.config()) && s.term.is(p.term) {
-			m.noteProposal(s, p.logEnd+1)
-		}
 	}
-	p.logEnd = index
-	p.pending = 0
+	p.logEnd, p.pending = index, 0
+	return hasUnproposed
 }
 
 // allowNextChange notes that one of the entries since the log was last shown may be a change of the configuration.
@@ -74,11 +86,10 @@ func (p *proposals) allowNextChange(by Mark) {
 	}
 }
 
-// leaveJoint notes that leader s leaves its joint configuration. It returns the lowest index that the entry for that may
+// leaveJoint notes that the leader of a term leaves its joint configuration. It returns the lowest index that the entry for that may
 // have; 0 if it is not known.
-func (s *server) leaveJoint() Bound {
-	p := &s.proposals
-	if !s.term.is(p.term) {
+func (p *proposals) leaveJoint(term uint64) Bound {
+	if term != p.term {
 		return Bound{}
 	}
 	if p.unproposed > 0 {

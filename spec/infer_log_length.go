@@ -8,32 +8,25 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // It gives Leader Completeness each commit index and the length of each leader's log. It also keeps the machine from explaining a
 // lost commit by a restart that cannot have happened.
 //
-// s.commit is not enough for that, since its lower bound falls to 0 wherever a restart may lack its line. So a server also has:
-//
-//   - highestCommit, which rises with each commit index that a line shows. A restart with a line moves it to formerCommit.
-//   - formerCommit, which stays until a shorter log has been reported. Lost lines clear both.
-//   - commitLacksTerm, which is set while highestCommit waits for a line with a term. A commit binds only the leaders of later terms.
-//   - shownCommit, the last commit that [Machine.checkAndRecordCommit] has recorded. This file does not record it again.
-//   - commitFromVotes, the highest commit index that came with a vote. Up to there, a commit may be from a later term than the server's.
+// It keeps the [commitHistory] of each server for that.
 
 // expireHighestCommit forgets the highest commit index of s after lost lines, and makes it the former one at a restart.
 func (m *Machine) expireHighestCommit(s *server, a *Action) {
-	if m.gaps > 0 || a.Flags&OwnLinesLost != 0 {
-		s.highestCommit, s.formerCommit = Bound{}, Bound{}
+	if m.missing.lostLines || a.Flags&OwnLinesLost != 0 {
+		s.commits.forget()
 	}
 	if a.Kind == Restart || a.Flags&Restarted != 0 {
-		s.formerCommit.raise(s.highestCommit.N, s.highestCommit.By)
-		s.highestCommit = Bound{}
+		s.commits.restart()
 	}
 }
 
 // recallCommit restores the lower bound of the commit index of s, if the line goes below it and no unseen restart can explain that.
 func (m *Machine) recallCommit(s *server, a *Action) {
 	m.expireHighestCommit(s, a)
-	highest := s.highestCommit
+	highest := s.commits.highest
 	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
-	crashesHaveLines := m.reading == NothingMissing || m.hasConvention(conventions.Restarts)
+	crashesHaveLines := !m.missing.anyLine || m.hasConvention(conventions.Restarts)
 	// A restart ends a leadership.
 	actsAsLeader := a.After.Role == Leader && m.inOwnTerm(s) || m.commitsAsLeader(s)
 	stillLeads := actsAsLeader && highest.By.Ref > s.term.Lo.By.Ref // and it has shown that commit within its present term
@@ -43,9 +36,8 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	leaderGoesBack := stillLeads && goesBack
 	if losesWithoutCrash || leaderGoesBack {
 		// With the lower bound back in place, the usual guards on the commit index and the log report this line.
-		s.commit.Lo = highest
-		s.commit.upTo(highest.N, highest.By)
-		s.highestCommit = Bound{} // or they would report each later line too
+		s.commit.advance(highest.N, highest.By)
+		s.commits.dropHighest() // or they would report each later line too
 	}
 }
 
@@ -55,21 +47,25 @@ func (m *Machine) commitsAsLeader(s *server) bool {
 	a := m.action
 	// a.Index would name just one of the committed entries, and not the commit index.
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.Index == 0 && a.After.Role == UnknownRole
-	restartsAreShown := m.reading == NothingMissing && m.hasConvention(conventions.Restarts)
+	restartsAreShown := !m.missing.anyLine && m.hasConvention(conventions.Restarts)
 	return showsCommitIndex && restartsAreShown && m.inOwnTerm(s)
 }
 
-// checkKeepsFormerCommit reports, as inconclusive, a log that lacks what s had committed before its last restart. That is legal only
+// followFormerCommit reports, as inconclusive, a log that lacks what s had committed before its last restart. That is legal only
 // if s had never stored or acknowledged those entries. If each acknowledgement has a line, [Machine.checkLogsReadBack] decides instead.
-func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
-	former, end := s.formerCommit, a.After.LastIndex
+func (m *Machine) followFormerCommit(s *server, a *Action) {
+	former, end := s.commits.former, a.After.LastIndex
 	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
 	showsStoredLog := a.Stored != nil && a.Stored.Has&HasLastIndex != 0
-	diskIsKnown := m.Group.Shows&ShowsSends != 0 || showsStoredLog
+	diskIsKnown := !m.missing.byDesign(ShowsSends) || showsStoredLog
 	if !lacksCommitted || diskIsKnown {
 		return
 	}
-	s.formerCommit = Bound{} // one report is enough
+	m.reportLostFormerCommit(s, former, end)
+	s.commits.dropFormer() // one report is enough
+}
+
+func (m *Machine) reportLostFormerCommit(s *server, former Bound, end uint64) {
 	b := m.broken(RestartKeepsLog, s)
 	if b == nil {
 		return
@@ -77,7 +73,7 @@ func (m *Machine) checkKeepsFormerCommit(s *server, a *Action) {
 	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d",
 		m.Name(s.id), m.written(end), m.written(former.N))
 	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
-	m.Because(b, s.startedAt, s.id, "restarts")
+	m.Because(b, s.lines.start, s.id, "restarts")
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
 	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
 	b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
@@ -99,16 +95,13 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 
 // noteHighestCommit records the highest commit index of s, as soon as a term is known by which it was committed.
 func (m *Machine) noteHighestCommit(s *server, a *Action, termIsKnown bool) {
-	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
+	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.commits.highest.N, 1)
 	if showsHighest && (termIsKnown || m.followsLastLeader(s)) {
 		m.noteCommitIndex(s, a)
 	} else if termIsKnown {
 		m.noteEarlierCommitTerm(s)
 	}
-	if showsHighest {
-		s.commitLacksTerm = !termIsKnown
-	}
-	s.highestCommit.raise(s.commit.Lo.N, s.commit.Lo.By)
+	s.commits.note(s.commit.Lo, showsHighest, termIsKnown)
 }
 
 // noteLeaderLength records where the log of s ends, if s leads. A new entry shows that too: the log ended just before it.
@@ -141,22 +134,22 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 	switch e := a.newEntry(); {
 	case a.After.Has&HasTerm != 0:
 		return s.term.exact()
-	case s.role != Leader || m.leaderOf(term) != s.id: // without a term on the line, only a leader's steps reveal one
+	case s.role.shown != Leader || m.leaderOf(term) != s.id: // without a term on the line, only a leader's steps reveal one
 		return false
 	case e != nil:
 		return e.Term == term
 	}
 	// For another term, all lines of all servers about its election would have to be missing. In a production log they may be.
-	isInOrder := !m.Group.Apart || m.reading == NothingMissing
-	isLastTerm := m.highestTerm == term && m.gaps == 0 && isInOrder
-	return a.Kind == AdvanceCommitIndex && isLastTerm && m.isOwnTrace()
+	isInOrder := !m.missing.order || !m.missing.anyLine
+	isLastTerm := m.highestTerm == term && !m.missing.lostLines && isInOrder
+	return a.Kind == AdvanceCommitIndex && isLastTerm && m.missing.byAuthorsChoice
 }
 
 // followsLastLeader reports whether s has shown the last term that has begun, and that term has a leader. Unless the lines of a
 // later election are missing, whatever s commits was committed in that term or earlier.
 func (m *Machine) followsLastLeader(s *server) bool {
-	isInOrder := !m.Group.Apart && !m.Group.Conventions.Denies(conventions.InOrder)
-	seesElections := m.isOwnTrace() && isInOrder && m.reading == NothingMissing && m.gaps == 0
+	isInOrder := !m.missing.order && !m.Group.Conventions.Denies(conventions.InOrder)
+	seesElections := m.missing.byAuthorsChoice && isInOrder && !m.missing.anyLine && !m.missing.lostLines
 	return seesElections && s.term.Lo.N == m.highestTerm && m.leaderOf(m.highestTerm) != Nil
 }
 
@@ -166,8 +159,8 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 	if a.After.Role == Leader && m.leaderOf(term) == s.id { // earlier lines of its term may have shown that entry
 		at.Run = m.leaderLog(term, at.Index).Run
 	}
-	isRecorded := s.shownCommit.index == at.Index && s.shownCommit.term == term
-	mayBeOfLaterTerm := at.Index <= s.commitFromVotes
+	isRecorded := s.commits.recorded.index == at.Index && s.commits.recorded.term == term
+	mayBeOfLaterTerm := at.Index <= s.commit.fromVotes
 	isNews := at.hasKnownTerm() ||
 		at.Index >= m.MaxCommit || // an index without its entry mostly repeats a higher one
 		a.Kind == Restart // but a server that was away may be the only witness of its term
@@ -179,9 +172,8 @@ func (m *Machine) noteCommitIndex(s *server, a *Action) {
 // noteEarlierCommitTerm records a commit whose line had no term, once a step of s has one. Terms never fall, so whatever lines are
 // missing, that commit is from the term of this step or from an earlier one.
 func (m *Machine) noteEarlierCommitTerm(s *server) {
-	if commit := s.highestCommit; s.commitLacksTerm && commit.N > s.commitFromVotes {
+	if commit := s.commits.highest; s.commits.lacksTerm && commit.N > s.commit.fromVotes {
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.term.Lo.N, Tip: Tip{Index: commit.N}, Index: commit.N})
 		m.Facts[len(m.Facts)-1].Ref = commit.By.Ref // cite the line of the commit
 	}
-	s.commitLacksTerm = false
 }

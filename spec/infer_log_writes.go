@@ -13,22 +13,15 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // showsEveryWrite reports whether the logs change only on lines that say so.
 func (m *Machine) showsEveryWrite() bool {
 	// Even if the writes of followers have no lines, none is missing before anything has been replicated.
-	nothingIsReplicated := !m.hasConvention(conventions.FollowerLogs) && m.MaxCommit == 0 && !m.implies(ImpliedCopies)
+	nothingIsReplicated := !m.hasConvention(conventions.FollowerLogs) && m.MaxCommit == 0 && !m.missing.implies(ImpliedCopies)
 	onlyLeadersWrote := nothingIsReplicated && m.knowsNoOps()
-	return (!m.implies(ImpliedWrites) || onlyLeadersWrote) && m.isOrderedRun()
-}
-
-// isOrderedRun reports whether the trace is a whole run with implied messages, in one file, and no line of it is lost. The cause of
-// every step is then on an earlier line, so a guard may conclude that what has no line has not happened.
-func (m *Machine) isOrderedRun() bool {
-	hasEveryLine := m.believes(ShowsReceives) && m.gaps == 0
-	return m.impliesMessages() && !m.Group.Apart && hasEveryLine
+	return (!m.missing.implies(ImpliedWrites) || onlyLeadersWrote) && !m.missing.causes
 }
 
 // followWrites narrows the logs of s to what its lines have written.
 func (m *Machine) followWrites(s *server, a *Action) {
 	appendsAsLeader := a.Kind == ClientRequest && len(a.Entries) > 0 && s.leads()
-	if appendsAsLeader && s.term.exact() && m.isOrderedRun() {
+	if appendsAsLeader && s.term.exact() && !m.missing.causes {
 		m.inferFromFirstAppend(s, a.Entries[0].Index)
 	}
 	if !m.showsEveryWrite() || a.shows(HasLastIndex) {
@@ -41,7 +34,7 @@ func (m *Machine) followWrites(s *server, a *Action) {
 		}
 	}
 	if a.Kind == Restart {
-		s.disk.logs = s.logs // its disk has no more than its lines have written
+		s.disk.logs.replaceBy(s.logs) // its disk has no more than its lines have written
 	}
 }
 
@@ -49,10 +42,10 @@ func (m *Machine) followWrites(s *server, a *Action) {
 // the index gives the number of no-ops. If that number is known, the index gives the log.
 func (m *Machine) inferFromFirstAppend(s *server, index uint64) {
 	term := s.term.Lo.N
-	if s.appendedTerm == term || index == 0 { // not the first entry, or its index is not shown
+	if s.led.appendedTerm == term || index == 0 { // not the first entry, or its index is not shown
 		return
 	}
-	s.appendedTerm = term
+	s.led.noteAppend(term)
 	ofTerm := m.entriesOfTerm(term)
 	followsKnownLog := ofTerm.Rooted && index >= ofTerm.Low               // Rooted: the term is known to begin at Low
 	if index == 1 && !m.Group.Conventions.Knows(conventions.HiddenNoOp) { // there is no room for a no-op before entry 1
@@ -68,12 +61,12 @@ func (m *Machine) inferFromFirstAppend(s *server, index uint64) {
 		return
 	}
 	// Go back to the election, when the log had no entry of this term. With one no-op, a first entry 6 means that it ended at 4.
-	s.stopAppending()
+	s.logs.stopAppending()
 	endAtElection := index - 1 - m.hiddenNoOps()
-	if m.tryLogEnd(s, endAtElection, 0) {
+	if fits := m.tryLogEnd(s, endAtElection, 0); fits {
 		m.noteLeaderWithLog(s)
 	}
-	s.allowAppendsIn(term)
+	s.logs.allowAppendsIn(term)
 }
 
 // emptyFormerLeadersLogs is called once elections are known to append no no-op. It empties the logs that are unknown only because
@@ -93,6 +86,7 @@ func (m *Machine) emptyFormerLeadersLogs() {
 func (m *Machine) learnNoOps(count uint64) {
 	v := m.Group.Conventions.Supposing(conventions.HiddenNoOp, count == 1)
 	m.Group.Adopt(v)
+	m.decideMissing()
 	if count != m.hiddenNoOps() { // no one number fits all leaders
 		m.learn(conventions.LeaderIndexes, false)
 	}
@@ -162,7 +156,7 @@ func (m *Machine) allowTruncation(s *server, term uint64) {
 // checkAppendsAfterPrev is the consistency check for a follower that logs each entry: it must have the one that its leader
 // has before e.
 func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
-	if m.implies(ImpliedBatches) || e.Index == 0 { // the line may omit earlier entries of its write, or has no index
+	if m.missing.implies(ImpliedBatches) || e.Index == 0 { // the line may omit earlier entries of its write, or has no index
 		return
 	}
 	if e.Term != 0 { // compare with the leader that created e
@@ -176,7 +170,7 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 			m.Because(b, ofTerm.Ref, ofTerm.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(ofTerm.Parent)))
 		}
 		// The line may stand for a batch that brings prev too. But a batch that replaced prev would have truncated the log before it.
-		hasJustKeptPrev := s.truncation.By.Ref == s.lastLine && prev.Index+1 < s.truncation.N
+		hasJustKeptPrev := s.lines.truncation.By.Ref == s.lines.last && prev.Index+1 < s.lines.truncation.N
 		showsWholeWrite := len(m.action.Entries) > 1 || m.Group.Conventions.States(conventions.EachEntry)
 		if !showsWholeWrite && !hasJustKeptPrev {
 			b.Doubt("the line stands for several entries, and names only the last")

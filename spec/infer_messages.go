@@ -33,20 +33,20 @@ const maxImpliedTerms = 16
 // implyRequests delivers to s the requests that its step may rest on.
 func (m *Machine) implyRequests(s *server, a *Action) {
 	term := max(s.term.Lo.N, a.After.CurrentTerm)
-	if term == s.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
-		s.roles = only(Follower) | only(PreCandidate)
+	if term == s.led.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
+		s.role.allowOnly(only(Follower) | only(PreCandidate))
 	}
 	m.implyVoteRequest(s, a, term)
-	leads := s.role == Leader && term == s.term.Lo.N
+	leads := s.role.shown == Leader && term == s.term.Lo.N
 	if !leads && a.showsCopy() {
 		m.learn(conventions.FollowerLogs, true)
 	}
-	if !m.believes(ShowsReceives) { // then any message is possible anyway; see infer_unseen_requests.go
+	if m.missing.linesOf(ShowsReceives) { // then any message is possible anyway; see infer_unseen_requests.go
 		return
 	}
-	s.highestTermReceived.raise(m.highestTerm, m.by) // s may have heard of any term that a line has shown
-	if s.vote.may(s.id) || s.vote.may(Nil) {         // its own vote needs no message
-		s.granted.Add(s.id)
+	s.received.highestTerm.raise(m.highestTerm, m.by) // s may have heard of any term that a line has shown
+	if s.vote.may(s.id) || s.vote.may(Nil) {          // its own vote needs no message
+		s.tally.granted.Add(s.id)
 	}
 	if a.Kind == Receive && a.Message.Type != RequestVoteResponse {
 		m.learn(conventions.Receipts, true)
@@ -54,8 +54,8 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if leads {
 		// A leader takes no requests. Its acknowledgements cannot be counted if lines are lost, if nothing shows the followers'
 		// copies, or if a commit needs another quorum than a majority.
-		s.hasUnseenAnswers = m.gaps > 0 || m.implies(ImpliedCopies) && !m.hasConvention(conventions.Receipts)
-		s.hasUnseenAnswers = s.hasUnseenAnswers || m.hasConvention(conventions.CommitQuorum)
+		hidesCopies := m.missing.implies(ImpliedCopies) && !m.hasConvention(conventions.Receipts)
+		s.unseen.beginCount(m.missing.lostLines || hidesCopies || m.hasConvention(conventions.CommitQuorum))
 		return
 	}
 	m.implyLeaderRequests(s, a, term)
@@ -63,16 +63,16 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 
 // implyLeaderRequests gives follower s the commit index and the entries that a leader may have sent it by a term.
 func (m *Machine) implyLeaderRequests(s *server, a *Action, term uint64) {
-	if a.answersLeader() && s.owesAnswer || !m.hasSeenLeader() { // the request has a line, or nobody can have sent one
+	if a.answersLeader() && s.received.owesAnswer || !m.hasSeenLeader() { // the request has a line, or nobody can have sent one
 		return
 	}
-	if m.implies(ImpliedCommits) {
+	if m.missing.implies(ImpliedCommits) {
 		if max(a.After.CommitIndex, a.Index) > s.commit.Hi.N { // the request had no line, so its answer has none either
 			m.learn(conventions.AckReceipts, false)
 		}
 		s.commit.upTo(m.MaxCommit, m.by)
 	}
-	if m.implies(ImpliedEntries) {
+	if m.missing.implies(ImpliedEntries) {
 		m.implyEntries(s, a, term)
 	}
 }
@@ -105,15 +105,15 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 	c := m.server(candidate)
 	implied := Message{Type: RequestVoteRequest, Has: MsgTerm, From: candidate, To: s.id, Term: term}
 	// Add the log with which the candidate has campaigned, if a line has shown it.
-	if o := c.offeredIn(term); o != nil {
+	if o := c.campaigns.offeredIn(term); o != nil {
 		implied.Has |= logPlace
 		implied.LogIndex, implied.LogTerm = o.lastIndex, o.lastTerm
-	} else if c.candidacy.Term == term && term != 0 {
+	} else if c.campaigns.lastKnown.Term == term && term != 0 {
 		implied.Has |= logPlace
-		implied.LogIndex, implied.LogTerm = c.candidacy.LogIndex, c.candidacy.LogTerm
+		implied.LogIndex, implied.LogTerm = c.campaigns.lastKnown.LogIndex, c.campaigns.lastKnown.LogTerm
 	}
-	switch r := s.voteRequests.last(RequestVoteRequest, candidate, term); {
-	case r == nil && (max(c.timeoutTerm, c.term.Lo.N) >= term || c.offeredIn(term) != nil): // no line has the request, but c has reached that term
+	switch r := s.received.fromCandidates.last(RequestVoteRequest, candidate, term); {
+	case r == nil && (max(c.campaigns.lastTerm, c.term.Lo.N) >= term || c.campaigns.offeredIn(term) != nil): // no line has the request, but c has reached that term
 		m.receiveElectionMessage(s, &implied)
 	case r != nil && r.Has&logPlace != logPlace: // a line has the request, without the candidate's log
 		r.Message = implied
@@ -126,7 +126,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		term = max(term, m.highestTerm)
 	}
 	needed := a.neededIndex()
-	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.implies(ImpliedCopies))
+	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.missing.implies(ImpliedCopies))
 	firstTerm := s.term.Lo.N
 	if m.showsEveryWrite() { // then only the line of a write or a truncation changes the log
 		switch {
@@ -134,7 +134,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			return
 		case a.truncates() && a.shows(HasTerm):
 			m.allowTruncation(s, term)
-			s.truncation = Bound{a.Entries[0].Index, m.by}
+			s.lines.showTruncation(Bound{a.Entries[0].Index, m.by})
 			return
 		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
 			firstTerm = term
@@ -142,7 +142,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		}
 	}
 	if omitsCopies || term-firstTerm > maxImpliedTerms {
-		s.logs = anyLog(m.by)
+		s.logs.forget(m.by)
 		return
 	}
 	if needed == 0 {
@@ -156,7 +156,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			continue
 		}
 		if !ofTerm.Rooted { // the log of that leader is unknown
-			s.logs = anyLog(m.by)
+			s.logs.forget(m.by)
 			return
 		}
 		r := request{Message: Message{Type: AppendEntriesRequest, Term: t, Entries: needed}}
@@ -191,23 +191,18 @@ func (a *Action) neededIndex() uint64 {
 // implyAnswers delivers the answers that s may give after its step, and notes what later implied messages depend on.
 func (m *Machine) implyAnswers(s *server, a *Action) {
 	m.noteRoleInTerm(s, a)
-	if !m.believes(ShowsReceives) { // then any answer is possible anyway
+	if m.missing.linesOf(ShowsReceives) { // then any answer is possible anyway
 		return
 	}
 	term := s.term.Lo.N
 	m.recountQuorums(s)
 	if a.After.VotedFor != Nil && !a.shows(HasTerm) {
-		m.server(a.After.VotedFor).termlessVotes.Add(s.id)
+		m.server(a.After.VotedFor).tally.termless.Add(s.id)
 	}
-	switch {
-	case a.Kind == Receive && a.Message.Type == AppendEntriesRequest:
-		s.owesAnswer = true
-	case a.Kind == Send:
-		s.owesAnswer = false
-	}
+	s.received.followAnswers(a)
 	m.implyVote(s, term)
 	showsStoredLog := s.stored.Has&HasLastIndex != 0 // then only that counts; see [Machine.acknowledgeDisk]
-	if m.implies(ImpliedAcks) && !showsStoredLog {
+	if m.missing.implies(ImpliedAcks) && !showsStoredLog {
 		if a.After.Has&HasTerm == 0 && a.Kind == Observe { // s may already follow the last known leader
 			m.implyAck(s, a, m.leaderTerm)
 		}
@@ -219,18 +214,15 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 func (m *Machine) noteRoleInTerm(s *server, a *Action) {
 	term := s.term.Lo.N
 	if a.After.Role == Follower && a.After.Has&HasTerm != 0 && m.leaderOf(term) == s.id {
-		s.resignedTerm = term
+		s.led.resign(term)
 	}
-	if m.Group.OfStates && (s.role >= Candidate || s.vote.is(s.id)) {
-		s.campaignTerms.add(term)
+	if m.Group.OfStates && (s.role.shown >= Candidate || s.vote.is(s.id)) {
+		s.campaigns.terms.add(term)
 	}
 	// A vote may be logged without its request. Remember the log with which s campaigns, to compare such a vote with it.
 	if s.campaignsOn(a) {
 		if l, ok := m.exactLog(s); ok {
-			s.candidacy = Message{Term: term, LogIndex: l.End, LogTerm: m.lastTerm(l)}
-			if m.lineIsState {
-				s.noteOfferedLog(offered{term, l.End, m.lastTerm(l), m.by})
-			}
+			s.campaigns.noteKnownLog(offered{term, l.End, m.lastTerm(l), m.by}, m.lineIsState)
 		}
 	}
 }
@@ -239,15 +231,13 @@ func (m *Machine) noteRoleInTerm(s *server, a *Action) {
 func (m *Machine) implyVote(s *server, term uint64) {
 	candidate, isKnown := s.vote.one()
 	hasVoted := isKnown && candidate != Nil && s.hasStoredVote(term, candidate)
-	if hasVoted && m.implies(ImpliedVotes) {
-		if votes := m.answersIn(m.server(candidate), term); votes != nil {
-			votes.granted.Add(s.id)
-		}
+	if hasVoted && m.missing.implies(ImpliedVotes) {
+		m.handleRequestVoteResponse(m.server(candidate), s.id, term)
 	}
-	if !m.believes(ShowsVote) && s.role == Follower { // it may have voted for any candidate
+	if m.missing.linesOf(ShowsVote) && s.role.shown == Follower { // it may have voted for any candidate
 		for _, c := range m.servers {
-			if c != nil && c.timeoutTerm == term && m.answersIn(c, term) != nil {
-				m.answersIn(c, term).granted.Add(s.id)
+			if c != nil && c.campaigns.lastTerm == term {
+				m.handleRequestVoteResponse(c, s.id, term)
 			}
 		}
 	}
@@ -286,7 +276,7 @@ func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 // restartOutcome returns the outcome for a restart that has kept all that is proven to be on its disk. If the server has lost
 // something else, the outcome may be Unknown: it may have acknowledged that in a message without a line.
 func (m *Machine) restartOutcome(hasLost bool) Truth {
-	if hasLost && m.impliesMessages() && m.action.Stored == nil {
+	if hasLost && m.missing.impliedMessages && m.action.Stored == nil {
 		return Unknown
 	}
 	return Holds
@@ -306,7 +296,7 @@ func (m *Machine) persistWonTerm(s *server) {
 // campaignsOn reports whether s begins an election on a line, or asks for a vote in it.
 func (s *server) campaignsOn(a *Action) bool {
 	asks := a.Kind == Send && a.Message.Type == RequestVoteRequest && a.Message.Term == s.term.Lo.N
-	asksAsCandidate := asks && s.role == Candidate // a request may leave after the election is over
+	asksAsCandidate := asks && s.role.shown == Candidate // a request may leave after the election is over
 	return s.term.exact() && (a.Kind == Timeout || asksAsCandidate)
 }
 
@@ -327,20 +317,17 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 	if leader == Nil || leader == s.id {
 		return
 	}
-	acks := m.answersIn(m.server(leader), term)
-	if acks == nil {
-		return
-	}
-	match := acks.matchOf(s.id)
+	var held uint64
 	if s.logs.any && (a.Kind == Receive || a.neededIndex() != 0) { // its log is unknown, so go by the line alone
-		match.upTo(cmp.Or(a.neededIndex(), Any), m.by)
+		held = cmp.Or(a.neededIndex(), Any)
 	}
 	for i := range s.logs.all() {
 		l := &s.logs.of[i]
 		if l.End == Any {
-			match.upTo(a.neededIndex(), m.by)
+			held = max(held, a.neededIndex())
 		} else if m.hasPrefix(l, m.leaderLog(term, l.End)) != Fails {
-			match.upTo(l.End, m.by)
+			held = max(held, l.End)
 		}
 	}
+	m.handleAppendEntriesResponse(m.server(leader), s.id, term, held)
 }

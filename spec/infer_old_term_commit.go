@@ -20,15 +20,16 @@ func (m *Machine) followLeaderCommits(s *server, a *Action) {
 	showsCommitIndex := a.Kind == AdvanceCommitIndex && a.After.Has&HasCommit != 0 && a.Index == 0
 	switch {
 	case m.lineHasFinding:
-		s.leaderCommit.isRise = false
-	case showsCommitIndex && s.role != Leader:
+		s.commits.settleRise()
+	case showsCommitIndex && s.role.shown != Leader:
 		m.followersShowCommits = true
 	case showsCommitIndex && m.inOwnTerm(s):
 		m.noteLeaderCommit(s, a.After.CommitIndex)
 	case a.Kind == AdvanceCommitIndex: // a further commit, which may include the leader's own entry
-		s.leaderCommit.isRise = false
+		s.commits.settleRise()
 	case a.Kind == ClientRequest && m.inOwnTerm(s):
 		m.checkHasCommittedOwnEntry(s)
+		s.commits.settleRise()
 	}
 }
 
@@ -36,17 +37,13 @@ func (m *Machine) followLeaderCommits(s *server, a *Action) {
 // Otherwise a new leader may just be repeating what it has learned as follower.
 func (m *Machine) noteLeaderCommit(s *server, n uint64) {
 	term := s.term.Lo.N
-	previousWasShown := m.followersShowCommits || s.leaderCommit.term == term
-	isHighest := n > max(s.highestCommit.N, s.formerCommit.N)
-	if isHighest {
-		s.leaderCommit = leaderCommit{Bound: Bound{n, m.by}, term: term, isRise: previousWasShown}
-	}
+	previousWasShown := m.followersShowCommits || s.commits.asLeader.term == term
+	s.commits.noteAsLeader(leaderCommit{Bound: Bound{n, m.by}, term: term, isRise: previousWasShown})
 }
 
 // checkHasCommittedOwnEntry checks the last commit of a leader that takes a request.
 func (m *Machine) checkHasCommittedOwnEntry(s *server) {
-	last := s.leaderCommit
-	s.leaderCommit.isRise = false
+	last := s.commits.asLeader
 	if !last.isRise || last.term != s.term.Lo.N {
 		return
 	}
@@ -74,8 +71,8 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 // earlierLeaderCommit returns a commit of an earlier term that includes c, or zero.
 func (m *Machine) earlierLeaderCommit(c leaderCommit) leaderCommit {
 	for _, other := range m.servers {
-		if other != nil && other.leaderCommit.term < c.term && other.leaderCommit.N >= c.N {
-			return other.leaderCommit
+		if other != nil && other.commits.asLeader.term < c.term && other.commits.asLeader.N >= c.N {
+			return other.commits.asLeader
 		}
 	}
 	return leaderCommit{}

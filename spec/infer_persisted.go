@@ -38,19 +38,19 @@ func (m *Machine) promiseVotes(s *server) {
 	// Nobody has seen the win of an only voter, so a crash may take all of it. It must just not help another server to that term.
 	switch m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) {
 	case Holds:
-		s.disk.wonAlone = Bound{s.term.Lo.N, m.by}
+		s.disk.winAlone(Bound{s.term.Lo.N, m.by})
 		return
 	case Unknown: // the voters are unknown
 		return
 	}
 	votes, _ := m.keptVotes(s)
-	q := quorum{term: s.term.Lo.N, winner: s.id, members: votes, configs: s.configs, by: m.by}
+	q := quorum{term: s.term.Lo.N, winner: s.id, members: votes, configs: s.voters.configs, by: m.by}
 	hasSeveralConfigs := len(m.configs) > 2 // the first id is no configuration
-	mayHaveOtherConfig := m.reading != NothingMissing && !m.showsOwnConfig() && hasSeveralConfigs
+	mayHaveOtherConfig := m.missing.anyLine && !m.showsOwnConfig() && hasSeveralConfigs
 	switch {
-	case m.isOrderedRun(): // the votes are implied, so no receipt proves any of them
+	case !m.missing.causes: // the votes are implied, so no receipt proves any of them
 		m.rememberQuorum(q)
-	case s.granted.Has(s.id) && m.needs(&q, s.id) && !mayHaveOtherConfig: // only its own vote has no receipt
+	case s.tally.granted.Has(s.id) && m.needs(&q, s.id) && !mayHaveOtherConfig: // only its own vote has no receipt
 		m.promise(&q, s)
 	}
 }
@@ -80,7 +80,7 @@ func (m *Machine) promise(q *quorum, s *server) {
 	m.by = q.by // the line that a finding cites
 	s.disk.term.raise(q.term, q.by)
 	if q.winner == Nil {
-		m.noteDurableLog(s, q.entry, q.term)
+		s.disk.proveLog(m, q.entry, q.term)
 	} else if _, isProven := s.disk.vote(q.term); !isProven {
 		m.noteDurableVote(s, q.term, q.winner)
 	}
@@ -91,7 +91,7 @@ func (m *Machine) promise(q *quorum, s *server) {
 func (m *Machine) recountQuorums(s *server) {
 	for i := range m.quorums {
 		q := &m.quorums[i]
-		if s.startedAt > q.by.Ref && q.members.Has(s.id) && m.hasLost(s, q) {
+		if s.lines.start > q.by.Ref && q.members.Has(s.id) && m.hasLost(s, q) {
 			q.members.Remove(s.id)
 			m.promiseNeeded(q)
 		}

@@ -7,17 +7,17 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 //
 // The request may be much older than its receipt, so it never narrows the present state of its sender.
 
-// judgeUnloggedSend checks the sender of the leader's request that s receives.
-func (m *Machine) judgeUnloggedSend(s *server, a *Action) {
+// replayUnloggedSend checks the sender of the leader's request that s receives.
+func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	msg := &a.Message
 	isFromLeader := msg.Type == AppendEntriesRequest || msg.Type == HeartbeatRequest
 	if !isFromLeader || msg.From == Nil || msg.From == s.id {
 		return
 	}
 	sender := m.server(msg.From)
-	if m.isOrderedRun() { // only then do all its votes and copies stand on earlier lines
-		m.checkSenderHasWon(s, sender, msg)
-		m.checkSenderHasCounted(s, sender, msg)
+	if !m.missing.causes { // only then do all its votes and copies stand on earlier lines
+		m.inferSendersWin(s, sender, msg)
+		m.checkSenderHasCounted(s, sender, msg, m.answersIn(sender, msg.Term))
 	}
 	m.checkSenderHasPrev(s, sender, msg)
 	if m.lineHasFinding { // such a line proves nothing
@@ -67,8 +67,8 @@ func (m *Machine) checkSenderHasPrev(s, sender *server, msg *Message) {
 	}
 }
 
-// checkSenderHasWon checks the votes of a sender that no line has shown to win. Its own line may still follow.
-func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
+// inferSendersWin gathers the votes of a sender that no line has shown to win. Its own line may still follow.
+func (m *Machine) inferSendersWin(s, sender *server, msg *Message) {
 	if m.leaderOf(msg.Term) != Nil || m.Group.Conventions.Denies(conventions.Votes) { // the term has a known leader, or votes have no lines
 		return
 	}
@@ -82,6 +82,11 @@ func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message) {
 			votes.Add(voter.id)
 		}
 	}
+	m.checkSenderHasWon(s, sender, msg, votes)
+}
+
+// checkSenderHasWon checks that those votes are a majority of the voters of s.
+func (m *Machine) checkSenderHasWon(s, sender *server, msg *Message, votes Set) {
 	b := m.breaks(ElectionQuorum, sender, m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(votes) }))
 	if b == nil {
 		return
@@ -108,14 +113,13 @@ func (s *server) votedFor(candidate ID, term uint64) bool {
 
 // checkSenderHasCounted checks that a majority may have acknowledged a leaderCommit that no line has shown before. The receipt is not
 // yet among the answers, so a request cannot vouch for itself.
-func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
+func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message, heard *answers) {
 	n := msg.Commit
-	heard := m.answersIn(sender, msg.Term)
 	if n <= m.MaxCommit || heard == nil || !m.showsCopies(msg) {
 		return
 	}
-	mayKnowMore := sender.hasUnseenAnswers || n <= sender.commit.Hi.N
-	if sender.hasLines && mayKnowMore {
+	mayKnowMore := sender.unseen.answers || n <= sender.commit.Hi.N
+	if sender.lines.any && mayKnowMore {
 		return
 	}
 	ofTerm := m.entriesOfTerm(msg.Term)
@@ -126,7 +130,7 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 	holders := heard.holders(countedIndex)
 	holders.Add(sender.id)
 	isOwnEntry := ofTerm.Rooted && n >= ofTerm.Low
-	if !isOwnEntry && m.implies(ImpliedCommits) { // an earlier leader may have counted it, and told the sender without a line
+	if !isOwnEntry && m.missing.implies(ImpliedCommits) { // an earlier leader may have counted it, and told the sender without a line
 		countedIndex = n
 		m.addLogsThatReach(&holders, n)
 	}
@@ -146,13 +150,13 @@ func (m *Machine) checkSenderHasCounted(s, sender *server, msg *Message) {
 
 // showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
 func (m *Machine) showsCopies(request *Message) bool {
-	return !m.implies(ImpliedCopies) && (m.hasConvention(conventions.FollowerLogs) || request.Entries > 0)
+	return !m.missing.implies(ImpliedCopies) && (m.hasConvention(conventions.FollowerLogs) || request.Entries > 0)
 }
 
 // addLogsThatReach adds the servers whose lines allow a log that reaches an index.
 func (m *Machine) addLogsThatReach(servers *Set, index uint64) {
 	for _, s := range m.servers {
-		if s != nil && s.hasLines && s.logs.reach(index) != Fails {
+		if s != nil && s.lines.any && s.logs.reach(index) != Fails {
 			servers.Add(s.id)
 		}
 	}
@@ -161,12 +165,12 @@ func (m *Machine) addLogsThatReach(servers *Set, index uint64) {
 // checkAcceptsAfterPrev is the consistency check for a follower that acknowledges the log of a leader of whom little else is known.
 // That log has the previous entry of the leader's last request, so s must have it too.
 func (m *Machine) checkAcceptsAfterPrev(s *server, answer *Message) {
-	r := s.leaderRequests.last(AppendEntriesRequest, answer.To, answer.Term)
+	r := s.received.fromLeaders.last(AppendEntriesRequest, answer.To, answer.Term)
 	namesPrevious := r != nil && r.LogTerm != 0 && r.LogIndex != 0
 	if !namesPrevious || r.LogIndex > answer.Match { // a lower answer belongs to an earlier request
 		return
 	}
-	logs, lineShowsLog := s.logs, s.logShownAt == m.ref
+	logs, lineShowsLog := s.logs, s.lines.log == m.ref
 	if !lineShowsLog {
 		logs = m.logsAfterPending(s)
 	}

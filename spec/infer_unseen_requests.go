@@ -1,12 +1,30 @@
 package spec
 
 // This file limits what messages without a line can explain. A server may have received them before the trace began, in a gap, or
-// at any time if the trace leaves out receipts; s.hasUnseenRequests and s.hasUnseenAnswers say so. They explain almost any log and commit index,
+// at any time if the trace leaves out receipts; s.unseen.requests and s.unseen.answers say so. They explain almost any log and commit index,
 // but not those of a leader in its own term, nor an entry that was created after them.
+
+// unseen says which messages a server may have received without a line.
+type unseen struct {
+	requests   bool   // a request can change its log, commit index and term
+	answers    bool   // an answer can be a vote or an acknowledgement from anybody
+	newerEntry uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
+}
+
+func (u *unseen) allowRequests()   { u.requests = true }
+func (u *unseen) allowAnswers()    { u.answers = true }
+func (u *unseen) ruleOutRequests() { u.requests = false }
+func (u *unseen) ruleOut()         { u.requests, u.answers = false, false }
+
+// beginCount begins a count of votes or copies, for which earlier answers no longer matter.
+func (u *unseen) beginCount(mayMissAnswers bool) { u.answers = mayMissAnswers }
+
+// dateBefore notes that the messages are older than an entry. With index 0, their age is unknown.
+func (u *unseen) dateBefore(index uint64) { u.newerEntry = index }
 
 // mayHaveUnseenRequest reports whether an unseen request may have changed the log or the commit index of s.
 func (m *Machine) mayHaveUnseenRequest(s *server) bool {
-	return s.hasUnseenRequests && (s.role != Leader || !m.inOwnTerm(s))
+	return s.unseen.requests && (s.role.shown != Leader || !m.inOwnTerm(s))
 }
 
 // inOwnTerm reports whether s was the leader, and is still in that term after the current line. Nobody else sends
@@ -14,7 +32,7 @@ func (m *Machine) mayHaveUnseenRequest(s *server) bool {
 func (m *Machine) inOwnTerm(s *server) bool {
 	a := m.action
 	term := s.term.Lo.N
-	if s.role != Leader || m.leaderOf(term) != s.id {
+	if s.role.shown != Leader || m.leaderOf(term) != s.id {
 		return false
 	}
 	stepsDown := a.Kind == Restart || a.Kind == BecomeFollower
@@ -23,14 +41,14 @@ func (m *Machine) inOwnTerm(s *server) bool {
 	}
 	termShown := a.After.Has&HasTerm != 0 || a.After.Has == 0 && a.Before.Has&HasTerm != 0
 	// A line without a term is good enough if a new term would have a line, and nobody has begun one.
-	return termShown || m.believes(ShowsTerm) && m.highestTerm == term
+	return termShown || !m.missing.linesOf(ShowsTerm) && m.highestTerm == term
 }
 
 // allowUnseenRequests makes the log and the commit index of s unknown, if an unseen request may have reached it.
 func (m *Machine) allowUnseenRequests(s *server) {
-	requestsUnseen := s.hasUnseenRequests || m.electionsOnly()
-	if requestsUnseen && s.roles != only(Leader) && !m.inOwnTerm(s) {
-		s.logs = anyLog(m.by)
+	requestsUnseen := s.unseen.requests || m.electionsOnly()
+	if requestsUnseen && s.role.possible != only(Leader) && !m.inOwnTerm(s) {
+		s.logs.forget(m.by)
 		s.commit.upTo(Any, m.by)
 	}
 }
@@ -39,14 +57,14 @@ func (m *Machine) allowUnseenRequests(s *server) {
 // server of its term with unseen messages remembers that entry for [Machine.noteCaughtUp].
 func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 	for _, s := range m.servers {
-		if s == nil || !s.hasUnseenRequests && !s.hasUnseenAnswers {
+		if s == nil || !s.unseen.requests && !s.unseen.answers {
 			continue
 		}
 		// A follower must have heard from this leader. Otherwise its lines may be later than their place suggests.
-		heardLeader := s == leader || s.commitLimitTerm == s.term.Lo.N
-		if s.newerEntryIndex == 0 && s.term.Lo.N == leader.knownTerm() && heardLeader {
-			s.newerEntryIndex = index + 1
-			s.matchOf(s.id).upTo(Any, m.by) // its own copy counts without any message
+		heardLeader := s == leader || s.commit.toldInTerm == s.term.Lo.N
+		if s.unseen.newerEntry == 0 && s.term.Lo.N == leader.knownTerm() && heardLeader {
+			s.unseen.dateBefore(index + 1)
+			s.tally.matchOf(s.id).upTo(Any, m.by) // its own copy counts without any message
 		}
 	}
 }
@@ -54,23 +72,9 @@ func (m *Machine) noteNewerEntry(leader *server, index uint64) {
 // noteCaughtUp forgets the unseen messages once s has committed a newer entry. If entry 8 was created after them, they
 // bring, acknowledge and commit at most entry 7.
 func (m *Machine) noteCaughtUp(s *server) {
-	committedNewer := s.newerEntryIndex != 0 && s.commit.Lo.N >= s.newerEntryIndex
-	if committedNewer && s.term.exact() && m.seesReceipts() {
-		s.hasUnseenRequests = false
-		s.hasUnseenAnswers = false
-		s.markOffersComplete()
+	committedNewer := s.unseen.newerEntry != 0 && s.commit.Lo.N >= s.unseen.newerEntry
+	if committedNewer && s.term.exact() && !m.missing.wholeMessages {
+		s.unseen.ruleOut()
+		s.snapshot.markOffersComplete()
 	}
-}
-
-// seesReceipts reports whether each message that arrives has a line, at one end or the other.
-func (m *Machine) seesReceipts() bool { return m.believes(ShowsReceives) || m.deliversOnSend() }
-
-// electionsOnly reports whether the trace may leave out replication: it promises nothing about logs, and has shown no
-// AppendEntries so far. Its promise to show all messages then covers only the votes.
-func (m *Machine) electionsOnly() bool {
-	if m.sawFirstElection && !m.hasSeenLeader() { // there is nothing to leave out yet
-		return false
-	}
-	promisesLogs := m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) != 0
-	return !promisesLogs && m.messageTypesSeen&(1<<AppendEntriesRequest) == 0
 }

@@ -11,7 +11,7 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 const lastInitialTerm = 1
 
 // isOnFirstLine reports whether s has no line before the current one.
-func (s *server) isOnFirstLine() bool { return s.lastLine == 0 }
+func (s *server) isOnFirstLine() bool { return s.lines.last == 0 }
 
 // hasSeenLeader reports whether the lines so far have revealed a leader of any term.
 func (m *Machine) hasSeenLeader() bool { return m.leader != Nil }
@@ -20,12 +20,12 @@ func (m *Machine) hasSeenLeader() bool { return m.leader != Nil }
 func (m *Machine) applyDeclarations(s *server, a *Action) {
 	g := m.Group
 	// First, the state in which s starts.
-	mayLackLines := m.reading != NothingMissing || m.gaps > 0 || a.Flags&OwnLinesLost != 0
+	mayLackLines := m.missing.anyLine || m.missing.lostLines || a.Flags&OwnLinesLost != 0
 	switch {
 	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
 	case g.WholeRun && s.isOnFirstLine():
-		m.startEmpty(s)
-	case g.Complete && m.believes(ShowsSends|ShowsReceives):
+		s.startEmpty(m.by)
+	case g.Complete && !m.missing.linesOf(ShowsSends|ShowsReceives):
 		m.joinFirstElection(s, a)
 	}
 
@@ -34,74 +34,67 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 		m.prepareState(s, a)
 	}
 	m.followVoters(s, a)
-	if m.impliesMessages() {
+	if m.missing.impliedMessages {
 		m.followWrites(s, a)
 		m.implyRequests(s, a)
 	}
 
 	// Last, rule out the steps that would have had a line.
 	m.recallCommit(s, a)
-	if g.WholeRun && m.reading == NothingMissing {
-		m.checkTakesOneStep(s, a)
+	if g.WholeRun && !m.missing.anyLine {
+		m.ruleOutUnseenSteps(s, a)
 		m.limitLeaderAppends(s, a)
 	}
-}
-
-// startEmpty gives s the initial state.
-func (m *Machine) startEmpty(s *server) {
-	s.term = Range{Lo: Bound{0, m.by}, Hi: Bound{lastInitialTerm, m.by}}
-	s.commit, s.applied, s.commitBeforeRestart = exactly(0, m.by), exactly(0, m.by), 0
-	s.become(Follower, m.by)
-	s.vote = votedFor(Nil, m.by)
-	s.logs.set(Log{}, m.by)
-	s.disk.logs = s.logs
-	s.snapshot = snapshot{noneOfItsOwn: true}
-	s.hasUnseenRequests, s.hasUnseenAnswers = false, false
 }
 
 // joinFirstElection rules out messages from before a complete trace, if that shows the first election of its cluster.
 func (m *Machine) joinFirstElection(s *server, a *Action) {
 	msg := &a.Message
 	offersEmptyLog := a.sends(RequestVoteRequest) && msg.Has&MsgLogIndex != 0 && msg.LogIndex == 0
-	sawTimeout := s.timeoutTerm != 0 && s.timeoutTerm == msg.Term      // the trace has this candidacy from its start
-	isFirstTerm := !m.hasSeenLeader() && msg.Term <= lastInitialTerm+1 // nobody can have led before
+	sawTimeout := s.campaigns.lastTerm != 0 && s.campaigns.lastTerm == msg.Term // the trace has this candidacy from its start
+	isFirstTerm := !m.hasSeenLeader() && msg.Term <= lastInitialTerm+1          // nobody can have led before
 	switch {
 	case offersEmptyLog && sawTimeout && isFirstTerm:
 		m.sawFirstElection = true
-		s.commit.Hi = s.commit.Lo // nothing was committed before the first election
-		s.hasUnseenRequests = false
+		s.commit.settle() // nothing was committed before the first election
+		s.unseen.ruleOutRequests()
 	case m.sawFirstElection && s.isOnFirstLine() && a.Kind == Receive: // another server's first line; no leader can have sent it anything earlier
-		s.hasUnseenRequests = false
-		s.disk.logs = Logs{} // it has only those that later lines show
+		s.unseen.ruleOutRequests()
+		s.disk.logs.replaceBy(Logs{}) // it has only those that later lines show
 	}
 }
 
-// checkTakesOneStep checks the changes of role and term that only a step between two lines could explain.
-func (m *Machine) checkTakesOneStep(s *server, a *Action) {
+// ruleOutUnseenSteps rules out the changes of role and term that only a step between two lines could explain.
+func (m *Machine) ruleOutUnseenSteps(s *server, a *Action) {
 	// A server that has entered its term by a message is a follower.
-	heardOfTerm := s.term.exact() && s.highestTermReceived.N >= s.term.Lo.N && s.highestTermReceived.N != Any
-	followedIntoTerm := heardOfTerm && s.role == UnknownRole && !s.vote.is(s.id)
-	if followedIntoTerm && !m.impliesMessages() { // an election of its own would have a line
-		s.become(Follower, s.term.Lo.By)
+	heardOfTerm := s.term.exact() && s.received.highestTerm.N >= s.term.Lo.N && s.received.highestTerm.N != Any
+	followedIntoTerm := heardOfTerm && s.role.shown == UnknownRole && !s.vote.is(s.id)
+	if followedIntoTerm && !m.missing.impliedMessages { // an election of its own would have a line
+		s.role.become(Follower, s.term.Lo.By)
 	}
 	// Only a leader can resign.
 	resigns := a.Kind == BecomeFollower && a.Before.Role == Leader
-	hasOtherRole := s.role == Follower || s.role == Candidate
+	hasOtherRole := s.role.shown == Follower || s.role.shown == Candidate
 	if resigns && hasOtherRole {
-		s.roles = only(s.role)
-		m.requireRole(s, Leader, RoleGraph, "resigns")
-		a.Before.Role = s.role // the name of the step has only implied the other role
+		s.role.allowOnly(only(s.role.shown))
+		m.checkRole(s, Leader, RoleGraph, "resigns")
+		a.Before.Role = s.role.shown // the name of the step has only implied the other role
 	}
-	// A leader cannot campaign. With Leader as its only role, [Machine.replayCampaign] reports that.
+	// A leader cannot campaign. With Leader as its only role, [Machine.timeout] reports that.
 	if a.Kind == Timeout && m.leadsUntilTimeout(s, a) {
-		s.roles = only(Leader)
+		s.role.allowOnly(only(Leader))
 	}
 	// An election raises the term by one.
 	if a.Kind != Timeout || a.After.CurrentTerm <= s.term.Lo.N+1 {
 		return
 	}
 	m.allowLaterTerms(s)
-	term, hi := a.After.CurrentTerm, s.term.Hi
+	m.checkTermRisesByOne(s, a.After.CurrentTerm)
+}
+
+// checkTermRisesByOne checks that s may have been in the term before that of its election.
+func (m *Machine) checkTermRisesByOne(s *server, term uint64) {
+	hi := s.term.Hi
 	if b := m.breaks(TermIncrements, s, s.term.reaches(term-1)); b != nil {
 		b.Message = sprintf("server %s became Candidate in term %d; its term was at most %d, and an election raises it by one",
 			m.Name(s.id), term, hi.N)
@@ -115,16 +108,16 @@ func (m *Machine) checkTakesOneStep(s *server, a *Action) {
 // Only the message of a later term ends a leadership without one, and the election then has a term above that.
 func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
 	term := s.term.Lo.N
-	if s.role != Leader || !s.leads() || timeout.Before.Has&HasRole != 0 {
+	if s.role.shown != Leader || !s.leads() || timeout.Before.Has&HasRole != 0 {
 		return false
 	}
-	if !m.believes(ShowsRestart) { // it may have come back as a follower
+	if m.missing.linesOf(ShowsRestart) { // it may have come back as a follower
 		return false
 	}
 	if timeout.After.Has&HasTerm != 0 {
 		return timeout.After.CurrentTerm == term+1
 	}
-	return s.highestTermReceived.N <= term
+	return s.received.highestTerm.N <= term
 }
 
 // limitLeaderAppends keeps the log of a leader from growing on a step that only sends, commits or applies entries. It leaves the log
@@ -138,7 +131,7 @@ func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 		}
 	}
 	l, one := s.logs.one()
-	if !one || !s.leads() || m.implies(ImpliedCommits) {
+	if !one || !s.leads() || m.missing.implies(ImpliedCommits) {
 		return
 	}
 	if endsInOwnTerm := l.isFullyKnown() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {

@@ -11,20 +11,20 @@ import (
 // for votes. Only a leader can change a candidate's log, and a candidate that follows a leader has lost. So the winner still has
 // that log, whatever lines are missing.
 //
-// s.lastOfferedLog holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
+// s.campaigns.lastOffer holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
 
 // noteCandidacy remembers the log with which a server campaigns, if the line shows it. s is the server that wrote the line.
 func (m *Machine) noteCandidacy(s *server, a *Action) {
 	msg := &a.Message
 	messageShowsLog := msg.Has&MsgTerm != 0 && msg.Has&MsgLogIndex != 0
 	if a.Kind == Timeout { // it may have campaigned in this term before a crash, with another log
-		s.lastOfferedLog = offered{}
+		s.campaigns.withdrawOffer()
 	}
 	switch {
 	case m.lineHasFinding: // such a line proves nothing
 	case m.Group.Profile.SignedCommits: // a candidate offers its log only up to the last signature
-	case a.After.Has&HasLastIndex != 0 && s.role == Candidate && s.term.exact():
-		s.lastOfferedLog = offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by}
+	case a.After.Has&HasLastIndex != 0 && s.role.shown == Candidate && s.term.exact():
+		s.campaigns.offer(offered{s.term.Lo.N, a.After.LastIndex, a.After.lastTerm(), m.by})
 	case !messageShowsLog: // the remaining cases take the log from the message
 	case a.Kind == Send && msg.Type == RequestVoteRequest:
 		m.noteLogInRequest(s, msg)
@@ -39,28 +39,28 @@ func (m *Machine) noteCandidacy(s *server, a *Action) {
 // a line may describe the voter's own log. They prove no violation, so a [Reading] that allows for missing lines ignores them. So does
 // a production log, in which they would only raise doubts.
 func (m *Machine) believesVoters() bool {
-	return m.Group.Recorded || m.impliesMessages() && m.reading == NothingMissing
+	return m.Group.Recorded || m.missing.impliedMessages && !m.missing.anyLine
 }
 
 // noteLogInRequest takes the log of a candidate from a message of its election, unless that is known already.
 func (m *Machine) noteLogInRequest(candidate *server, msg *Message) {
-	mayBeFromBeforeCrash := candidate.startedAt != 0 && candidate.disk.crashedIn >= msg.Term
-	if candidate.lastOfferedLog.term < msg.Term && !mayBeFromBeforeCrash {
-		candidate.lastOfferedLog = offered{msg.Term, msg.LogIndex, msg.LogTerm, m.by}
+	mayBeFromBeforeCrash := candidate.lines.start != 0 && candidate.disk.crashedIn >= msg.Term
+	if candidate.campaigns.lastOffer.term < msg.Term && !mayBeFromBeforeCrash {
+		candidate.campaigns.offer(offered{msg.Term, msg.LogIndex, msg.LogTerm, m.by})
 	}
 }
 
 // candidateLog returns the log with which s has begun the election that it wins, or nil if that is not known.
 func (m *Machine) candidateLog(s *server) *offered {
-	if s.lastOfferedLog.term == 0 || !s.term.is(s.lastOfferedLog.term) {
+	if s.campaigns.lastOffer.term == 0 || !s.term.is(s.campaigns.lastOffer.term) {
 		return nil
 	}
 	// A crash may take the term, so that s catches up and campaigns in it again. All lines about that would have to be missing.
 	mayHaveCampaignedAgain := m.Group.Profile.mayForgetTerm() || m.action.shows(HasLastIndex)
-	if mayHaveCampaignedAgain && m.reading != NothingMissing && !m.hasConvention(conventions.Restarts) {
+	if mayHaveCampaignedAgain && m.missing.anyLine && !m.hasConvention(conventions.Restarts) {
 		return nil
 	}
-	return &s.lastOfferedLog
+	return &s.campaigns.lastOffer
 }
 
 // restoreCandidateLog gives the winner s the log with which it campaigned, and tells the invariants how long that is.
@@ -69,9 +69,11 @@ func (m *Machine) restoreCandidateLog(s *server) {
 	if campaign == nil {
 		return
 	}
-	if s.logs.any && !m.action.shows(HasLastIndex) && m.tryLogEnd(s, campaign.lastIndex, campaign.lastTerm) { // nothing else shows its log
-		s.stopAppending()
-		s.logs.by = campaign.by
+	if s.logs.any && !m.action.shows(HasLastIndex) { // nothing else shows its log
+		if fits := m.tryLogEnd(s, campaign.lastIndex, campaign.lastTerm); fits {
+			s.logs.stopAppending()
+			s.logs.cite(campaign.by)
+		}
 	}
 	fact := leaderWithLength(s.id, campaign.term, campaign.lastIndex)
 	fact.Earlier, fact.Peer = campaign.by.Ref, campaign.by.server()

@@ -25,16 +25,17 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 
 	r.ref, r.action, r.highestTerm = 1, &Action{Server: v.ID}, v.Begun
 	for id := range m.Group.Servers() {
-		r.server(ID(id + 1)).hasLines = true // so no term comes from a server without lines
+		r.server(ID(id + 1)).lines.any = true // so no term comes from a server without lines
 	}
 	by := Mark{r.ref, deedOf(r.action)}
 	s := r.server(v.ID)
 	*s = server{
-		id: v.ID, hasLines: true, role: v.Role, roles: only(v.Role), rolesBy: by, logEndTerm: v.CurrentTerm,
-		term: exactly(v.CurrentTerm, by), vote: votedFor(v.VotedFor, by), commit: exactly(v.CommitIndex, by),
+		id: v.ID, lines: lines{any: true, logTerm: v.CurrentTerm}, role: role{only(v.Role), v.Role, by},
+		term: currentTerm{Range: exactly(v.CurrentTerm, by)}, vote: votedFor(v.VotedFor, by),
+		commit:  commitIndex{Range: exactly(v.CommitIndex, by), fall: fall{floor: v.CommitIndex}},
 		applied: exactly(v.AppliedIndex, by), snapshot: snapshot{covers: exactly(v.SnapshotIndex, by)},
-		configs: [2]ConfigID{v.Config, v.Config}, configAt: by.Ref, configIndex: v.LastIndex,
-		answers: answers{answersTerm: v.CurrentTerm, granted: v.Granted}, commitFall: fall{floor: v.CommitIndex},
+		voters: voters{configs: [2]ConfigID{v.Config, v.Config}, shownAt: by.Ref, index: v.LastIndex},
+		tally:  tally{answers: answers{answersTerm: v.CurrentTerm, granted: v.Granted}},
 	}
 	var tip Tip
 	for _, e := range v.Log {
@@ -45,11 +46,11 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 		if e.Kind == Configuration {
 			r.noteConfigEntry(tip, e.Config, v.ID)
 			if e.Term == v.CurrentTerm && v.Role == Leader {
-				s.lastConfigEntry = configEntry{tip, e.Config, by.Ref, v.ID, 0}
+				s.voters.lastChange = configEntry{tip, e.Config, by.Ref, v.ID, 0}
 			}
 		}
 	}
-	s.configRun, s.founding = tip.Run, founding{config: v.First, by: by}
+	s.voters.run, s.voters.base = tip.Run, founding{config: v.First, by: by}
 	s.logs.set(logEndingWith(tip), by)
 	if v.Role == Leader {
 		r.knowLeader(s, v, by)
@@ -64,13 +65,13 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 
 func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
 	for i, match := range v.Match {
-		*s.matchOf(ID(i + 1)) = exactly(match, by)
+		*s.tally.matchOf(ID(i + 1)) = exactly(match, by)
 	}
-	s.matchOf(v.ID).upTo(Any, by) // a leader holds its own log
-	if m.Group.Profile.CommitMayFall && 2*s.holders(v.CommitIndex).Len() <= len(v.Match) {
-		s.commitFall.lateAnswer = v.CurrentTerm // a majority had acknowledged its commit index
+	s.tally.matchOf(v.ID).upTo(Any, by) // a leader holds its own log
+	if m.Group.Profile.CommitMayFall && 2*s.tally.holders(v.CommitIndex).Len() <= len(v.Match) {
+		s.commit.fall.lateAnswer = v.CurrentTerm // a majority had acknowledged its commit index
 	}
-	s.allowAppendsIn(v.CurrentTerm)
+	s.logs.allowAppendsIn(v.CurrentTerm)
 	unwritten := m.Lineage.Find(v.CurrentTerm) == 0 // its own entries will follow the log as it is
 	m.Lineage.Lead(v.CurrentTerm, v.ID, s.logs.of[0].Base, unwritten, by.Ref)
 }
@@ -96,12 +97,12 @@ func (m *Book) Differs(v *Exact) string {
 		}
 	}
 	for id := ID(1); v.Role == Candidate && int(id) <= m.Group.Servers(); id++ {
-		if m.Group.ConfigOf(v.Config).IsVoter(id) && s.granted.Has(id) != v.Granted.Has(id) {
+		if m.Group.ConfigOf(v.Config).IsVoter(id) && s.tally.granted.Has(id) != v.Granted.Has(id) {
 			return "votesGranted"
 		}
 	}
 	for i, match := range v.Match {
-		if id := ID(i + 1); id != v.ID && s.matchOf(id).Hi.N != match {
+		if id := ID(i + 1); id != v.ID && s.tally.matchOf(id).Hi.N != match {
 			return "matchIndex"
 		}
 	}

@@ -8,20 +8,20 @@ package spec
 func (m *Book) Lacks(id ID, truth *State) string {
 	r := m.Protocol.(*Machine)
 	s := r.server(id)
-	if s.roles != only(Leader) {
-		s.roles |= only(Follower) | only(PreCandidate)
+	if s.role.possible != only(Leader) {
+		s.role.possible |= only(Follower) | only(PreCandidate)
 	}
 	r.widenByUnloggedSteps(s)
 	r.allowLaterTerms(s)
-	if s.roles.has(Leader) {
+	if s.role.possible.has(Leader) {
 		r.countAcknowledgements(s)
 	}
 	later := truth.CurrentTerm != s.term.Lo.N
 	switch {
 	case !s.term.has(truth.CurrentTerm):
 		return sprintf("term %d, not within %d and %d", truth.CurrentTerm, s.term.Lo.N, s.term.Hi.N)
-	case !later && !s.roles.has(truth.Role) && r.roleChangesHaveLines():
-		return sprintf("role %s, not in %04b", truth.Role, s.roles)
+	case !later && !s.role.possible.has(truth.Role) && !r.missing.roleChanges:
+		return sprintf("role %s, not in %04b", truth.Role, s.role.possible)
 	case !later && !r.mayHaveVoted(s, truth.VotedFor):
 		return sprintf("vote for %s, not in %s", r.Name(truth.VotedFor), r.setText(s.vote.Of))
 	case !s.commit.has(truth.CommitIndex):

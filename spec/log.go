@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // This file defines what the machine knows of one server's log. A trace does not show when a follower handles a request, so a
 // server has a small set of possible logs. 9@4 means entry 9, written in term 4.
 //
@@ -126,6 +128,66 @@ func (ls *Logs) set(l Log, by Mark) {
 		ls.n = 1
 		ls.any = false
 		ls.by = by
+	}
+}
+
+// forget makes any log possible, and replaceBy exactly some.
+func (ls *Logs) forget(by Mark)       { *ls = anyLog(by) }
+func (ls *Logs) replaceBy(other Logs) { *ls = other }
+
+// forgetEnds notes a write whose place is unknown.
+func (ls *Logs) forgetEnds() {
+	for i := range ls.all() {
+		ls.of[i].End = Any
+	}
+}
+
+// cite makes a line the evidence for the set.
+func (ls *Logs) cite(by Mark) { ls.by = by }
+
+// keepFitting narrows the set to those of some logs that fit, unless none does. They may be its own. fit may modify the log that it is
+// given, which is put into scratch so that nothing is allocated. changed says that a log was dropped or modified.
+func (ls *Logs) keepFitting(logs []Log, scratch *Log, fit func(*Log) bool) (anyFits, changed bool) {
+	n := 0
+	for i := range logs {
+		*scratch = logs[i]
+		fits := fit(scratch)
+		changed = changed || !fits || *scratch != logs[i]
+		if fits && !slices.Contains(ls.of[:n], *scratch) {
+			ls.of[n] = *scratch // n <= i, so no unread log is overwritten
+			n++
+		}
+	}
+	if n > 0 {
+		ls.n, ls.any = n, false
+	}
+	return n > 0, changed
+}
+
+// stopAppending notes that the log no longer grows by entries that its server creates.
+func (ls *Logs) stopAppending() { ls.allowAppendsIn(0) }
+
+// allowAppendsIn lets the log grow without a line, by entries that its server appends as leader of a term. That term may be [Any].
+func (ls *Logs) allowAppendsIn(term uint64) {
+	if l, one := ls.one(); one {
+		l.Led = term
+		return
+	}
+	all := ls.all()
+	ls.n = 0
+	for _, l := range all {
+		l.Led = term
+		ls.add(l) // merges logs that differed only in Led
+	}
+}
+
+// forgetEndIfLed makes the end of the log unknown if the server may have appended entries as leader of any term but one.
+// [Log.Led] holds only one term, so call this before it is overwritten.
+func (ls *Logs) forgetEndIfLed(except uint64) {
+	for i := range ls.all() {
+		if l := &ls.of[i]; l.mayBeLonger() && l.Led != except {
+			l.End = Any
+		}
 	}
 }
 

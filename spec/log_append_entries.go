@@ -1,11 +1,44 @@
 package spec
 
+import "cmp"
+
 // This file computes the logs that a follower may have after a leader's request (raft.tla HandleAppendEntriesRequest, Raft §5.3
 // and Figure 13). Nothing is checked here; log_compare.go compares later lines with these logs.
 //
 // A follower may remove and append entries one at a time, and a line may show any log in between. Say its log ends at 7@1, and a
 // request brings 6@2 to 9@2. That adds two logs: the old one, which now ends anywhere from 5 to 7, and the leader's, which ends
 // anywhere from 5 to 9. [Log.Least] holds the lower limit. With [Profile.WholeRequests], only the final log is added.
+
+// queueRequest puts entries or a snapshot into the inbox of s.
+func (m *Machine) queueRequest(s *server, msg *Message) *request {
+	// Drop the requests that are stale, or whose entries s already has. A snapshot whose position is not shown goes too, because it
+	// would allow any log for the rest of the term.
+	s.received.fromLeaders.dropIf(func(r *request) bool {
+		canCompare := s.logs.hasOne() && (!r.entriesUnknown || r.Type == InstallSnapshotRequest)
+		return r.Term < s.term.Lo.N || canCompare && m.hasPrefix(s.logs.lastShown(), r.log) == Holds
+	})
+	r := s.received.fromLeaders.add(msg, m.by)
+	r.log = m.leaderLog(r.Term, r.end())
+	r.entriesUnknown = r.hidesEntries()
+	return r
+}
+
+// commitAllowedBy returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
+// last new entry).
+func (m *Machine) commitAllowedBy(msg *Message) uint64 {
+	const complete = MsgCommit | MsgLogIndex | MsgEntries
+	switch {
+	case msg.Type == AppendEntriesRequest && msg.Has&complete == complete:
+		return min(msg.Commit, msg.LogIndex+msg.Entries)
+	case msg.Type == InstallSnapshotRequest:
+		return cmp.Or(msg.LogIndex, Any) // no snapshot ends at 0, so the index is not shown
+	case msg.Has&MsgCommit != 0:
+		return msg.Commit
+	case msg.Type == HeartbeatRequest && m.Group.Profile.BareHeartbeats:
+		return 0
+	}
+	return Any
+}
 
 // allowHandling adds to ls every log that can result from handling r on one of its logs.
 func (m *Machine) allowHandling(ls *Logs, r *request) {
@@ -38,7 +71,7 @@ func (m *Machine) addLogsAfter(ls *Logs, l *Log, r *request) {
 	}
 	inOneStep := m.Group.Profile.WholeRequests
 
-	// The consistency check: l must have prevLogIndex@prevLogTerm.
+	// logOk, the consistency check: l must have prevLogIndex@prevLogTerm.
 	hasPrev := m.hasEntry(l, r.LogIndex, r.LogTerm)
 	mayConflict := hasPrev != Holds && r.LogIndex <= l.End && l.End != Any
 	if mayConflict && !inOneStep { // if it refuses, it may remove the conflicting entries now
@@ -113,14 +146,14 @@ func (m *Machine) addPartialLog(ls *Logs, l *Log, r *request, inOneStep bool) {
 func (m *Machine) logsAfterPending(s *server) Logs {
 	all := s.logs
 	// Unknown requests can do anything to a log. So can those that a full inbox has dropped.
-	if m.mayHaveUnseenRequest(s) && s.roles != only(Leader) || s.leaderRequests.incomplete(s.term.Lo.N) {
+	if m.mayHaveUnseenRequest(s) && s.role.possible != only(Leader) || s.received.fromLeaders.incomplete(s.term.Lo.N) {
 		return anyLog(m.by)
 	}
 	// One request may make an earlier one fit, so repeat until no new log appears.
 	for countBefore := 0; all.n > countBefore; {
 		countBefore = all.n
-		for k := range s.leaderRequests.of {
-			if r := &s.leaderRequests.of[k]; r.Term >= s.term.Lo.N { // s must refuse the request of an earlier term
+		for k := range s.received.fromLeaders.of {
+			if r := &s.received.fromLeaders.of[k]; r.Term >= s.term.Lo.N { // s must refuse the request of an earlier term
 				m.allowHandling(&all, r)
 			}
 		}

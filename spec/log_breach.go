@@ -75,12 +75,12 @@ func (m *Machine) logRule(s *server, l *Log, index uint64) (*Rule, *request) {
 	switch {
 	case s.leads():
 		return LeaderEntryTerm, nil
-	case s.logShownAt < s.startedAt && index <= l.End: // the log has not been shown since the restart
+	case s.lines.log < s.lines.start && index <= l.End: // the log has not been shown since the restart
 		return RestartKeepsLog, nil
 	}
 	// Look for a request that s has handled wrongly, newest first.
-	for i := len(s.leaderRequests.of) - 1; i >= 0; i-- {
-		r := &s.leaderRequests.of[i]
+	for i := len(s.received.fromLeaders.of) - 1; i >= 0; i-- {
+		r := &s.received.fromLeaders.of[i]
 		if r.Type != AppendEntriesRequest || r.Term < s.term.Lo.N {
 			continue
 		}
@@ -93,7 +93,7 @@ func (m *Machine) logRule(s *server, l *Log, index uint64) (*Rule, *request) {
 		}
 	}
 	if index < l.End {
-		return TruncateNeedsConflict, s.leaderRequests.last(AppendEntriesRequest, Nil, 0)
+		return TruncateNeedsConflict, s.received.fromLeaders.last(AppendEntriesRequest, Nil, 0)
 	}
 	return AppendNeedsRequest, nil
 }
@@ -132,10 +132,10 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 		b.Help = "it may be truncating at the end of every request instead of at the first conflict; a late request then removes entries"
 	default:
 		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries",
-			name, s.role, had, last, s.term.Lo.N)
+			name, s.role.shown, had, last, s.term.Lo.N)
 		if m.lineIsState { // states do not show who has sent what
 			b.Message = sprintf("the log of server %s, %s, went from %s to %s; no leader of term %d has shown such entries",
-				name, s.role, had, last, s.term.Lo.N)
+				name, s.role.shown, had, last, s.term.Lo.N)
 		}
 	}
 }

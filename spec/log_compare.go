@@ -1,7 +1,5 @@
 package spec
 
-import "slices"
-
 // This file compares what a line shows of a log, such as "it ends at 9@4", with the logs that its server may have (see log.go). It
 // keeps those that fit. If none does, log_breach.go reports why.
 //
@@ -11,53 +9,53 @@ import "slices"
 // claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
 	term := c.lastTerm()
-	m.checkTermOfLastEntry(s, c, term)
+	m.admitLastEntry(s, c, term)
 	if m.showsDeposedLeader(s) {
 		m.keepOwnLog(s)
 	}
-	m.checkLogEnd(s, c.LastIndex, term, nil)
+	m.claimLogEnd(s, c.LastIndex, term, nil)
 	if term == 0 && c.Has&HasLastTerm != 0 {
 		m.checkLastTermZero(s, c.LastIndex, AppendNeedsRequest)
 	}
-	s.logShownAt = m.ref
+	s.lines.showLog(m.ref)
 	isStateOfLeader := m.lineIsState && c.Role == Leader
 	switch { // all appends so far are visible now; decide which ones may follow without a line
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N) && !isStateOfLeader:
-		s.allowAppendsIn(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
-	case s.roles.has(Leader):
-		s.allowAppendsIn(s.knownTerm())
+		s.logs.allowAppendsIn(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
+	case s.role.possible.has(Leader):
+		s.logs.allowAppendsIn(s.knownTerm())
 		m.compareGrowth(s, c.LastIndex)
 	default:
-		s.stopAppending()
+		s.logs.stopAppending()
 	}
 }
 
-// checkTermOfLastEntry checks that the last entry of s is not from a future term. Nor can a candidate have one from its own term,
+// admitLastEntry checks that the last entry of s is not from a future term. Nor can a candidate have one from its own term,
 // because only the winner writes those.
-func (m *Machine) checkTermOfLastEntry(s *server, c *State, term uint64) {
+func (m *Machine) admitLastEntry(s *server, c *State, term uint64) {
 	switch {
 	case term < s.term.Lo.N: // any server may have entries of earlier terms
 	case term > s.term.Hi.N:
-		m.checkEntryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
-	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
+		m.admitEntry(s, &Entry{Index: c.LastIndex, Term: term}, 0)
+	case s.role.possible == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
 		if m.Group.OfStates { // the same rule, worded for a trace without messages
 			m.reportCandidateWithEntry(s, c)
 			break
 		}
-		m.requireRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
+		m.checkRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 }
 
-// checkLogEnd checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
+// claimLogEnd checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
 // from a vote request. If it is nil, the rules about log changes apply.
-func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
+func (m *Machine) claimLogEnd(s *server, index, term uint64, rule *Rule) {
 	if s.snapshot.loading {
 		m.updateLoading(s, index, term)
 		if s.snapshot.loading { // the line shows the log from before the snapshot
 			return
 		}
 	}
-	s.logEndTerm = s.term.Lo.N
+	s.lines.showLogInTerm(s.term.Lo.N)
 	// A server that has committed 7 must not show a log that ends at 6.
 	if index < s.commit.Lo.N && rule == nil && !m.mayCutAsLeader(s, index) {
 		m.reportCommittedCut(s, index, term)
@@ -72,10 +70,14 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 	// The log has changed. Look for a possible log that ends there.
 	was := *s.logs.lastShown()
 	oldCount := s.logs.n
-	if m.tryLastRequest(s, index, term) || m.tryLogEnd(s, index, term) {
+	fits := m.tryLastRequest(s, index, term)
+	if !fits {
+		fits = m.tryLogEnd(s, index, term)
+	}
+	if fits {
 		// The request that brought these entries may have a send but no receipt.
-		for i := 0; m.deliversOnSend() && i < len(s.leaderRequests.of); i++ {
-			if r := &s.leaderRequests.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
+		for i := 0; m.missing.oneEndOfMessages && i < len(s.received.fromLeaders.of); i++ {
+			if r := &s.received.fromLeaders.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
 				m.noteAssumedDelivery(s, r.by)
 			}
 		}
@@ -84,12 +86,13 @@ func (m *Machine) checkLogEnd(s *server, index, term uint64, rule *Rule) {
 	}
 	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
 	// yet.
-	if vote := s.vote; s.roles != only(Leader) && m.tryRestartInTerm(s) {
-		s.vote = vote
-		if m.tryLogEnd(s, index, term) {
+	if s.role.possible != only(Leader) && m.mayHaveRestartedUnseen(s) {
+		s.vote.keepDuring(func() { m.assumeRestartInTerm(s) })
+		if fits := m.tryLogEnd(s, index, term); fits {
 			return
 		}
 	}
+
 	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
 	knownPart := m.reportWrongLog(s, index, term, rule)
 	if term != 0 {
@@ -125,9 +128,7 @@ func (m *Machine) tryLastRequest(s *server, index, term uint64) bool {
 	if !endsThere || term != 0 && m.lastTerm(next) != term {
 		return false
 	}
-	*l = logEndingWith(next.Base)
-	s.logs.n = 1
-	s.logs.by = m.by
+	s.logs.set(logEndingWith(next.Base), m.by)
 	m.allowLogsOnDisk(s)
 	return true
 }
@@ -187,7 +188,7 @@ func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
 // tryNarrowingLogs narrows the logs of s to those that fit. It tries the current ones first, then those that result from handling
 // pending requests late. If none fits, it changes nothing and returns false.
 func (m *Machine) tryNarrowingLogs(s *server, fit func(*Log) bool) bool {
-	if m.tryNarrowingFrom(s, &s.logs, fit) {
+	if fits := m.tryNarrowingFrom(s, &s.logs, fit); fits {
 		return true
 	}
 	if m.showsDeposedLeader(s) { // handling the request would have ended its term
@@ -195,52 +196,38 @@ func (m *Machine) tryNarrowingLogs(s *server, fit func(*Log) bool) bool {
 	}
 	// If this line shows the end of the log, a pending request cannot have changed that.
 	afterPending := m.logsAfterPending(s)
-	lineShowsEnd := s.logShownAt == m.ref
+	lineShowsEnd := s.lines.log == m.ref
 	end := s.logs.lastShown().End
 	return m.tryNarrowingFrom(s, &afterPending, func(l *Log) bool {
 		if !lineShowsEnd {
 			return fit(l)
 		}
-		return m.tryEndingAt(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
+		if endsThere := m.tryEndingAt(l, end, m.action.After.lastTerm(), false); !endsThere {
+			return false
+		}
+		fits := fit(l)
+		return fits && l.End == end
 	})
 }
 
 // tryNarrowingFrom sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
 func (m *Machine) tryNarrowingFrom(s *server, from *Logs, fit func(*Log) bool) bool {
 	logs := from.all()
-	changed := from != &s.logs || from.any
+	areOthers := from != &s.logs || from.any
 	// "Any log" is tried as one log with an unknown end, which fit can fill in.
 	if from.any {
 		m.open[0] = Log{End: Any}
-		if s.roles.has(Leader) {
+		if s.role.possible.has(Leader) {
 			m.open[0].Led = s.knownTerm()
 		}
 		logs = m.open[:]
 	}
-	n := 0
-	l := &m.tried
-	for i := range logs {
-		*l = logs[i]
-		if !fit(l) {
-			changed = true
-			continue
-		}
-		changed = changed || *l != logs[i]
-		if !slices.Contains(s.logs.of[:n], *l) {
-			s.logs.of[n] = *l // n <= i, so no unread log is overwritten
-			n++
-		}
-	}
-	if n == 0 {
-		return false
-	}
-	s.logs.n = n
-	s.logs.any = false
-	if changed {
-		s.logs.by = m.by
+	anyFits, changed := s.logs.keepFitting(logs, &m.tried, fit)
+	if anyFits && (changed || areOthers) {
+		s.logs.cite(m.by)
 		m.allowLogsOnDisk(s)
 	}
-	return true
+	return anyFits
 }
 
 // noteLogChange counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
@@ -295,7 +282,7 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 		if wentOnAppending && m.lastTerm(l) == term {
 			l.Base = m.recordEntry(index, term)
 			l.End = index
-			s.logs.by = m.by
+			s.logs.cite(m.by)
 			has = Holds
 			m.allowLogsOnDisk(s)
 		}
@@ -310,7 +297,7 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 		truth = Unknown
 	}
 	// Drop the logs that cannot have the entry. A log that is unknown at that index learns it.
-	if !m.tryNarrowingLogs(s, func(l *Log) bool {
+	fits := m.tryNarrowingLogs(s, func(l *Log) bool {
 		t := m.hasEntry(l, index, term)
 		if t == Unknown && index > l.Base.Index {
 			l.Base = m.recordEntry(index, term)
@@ -318,7 +305,8 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 		}
 		l.noteReaches(index)
 		return t != Fails
-	}) {
+	})
+	if !fits {
 		m.reportWrongEntry(s, index, term, rule)
 		return
 	}

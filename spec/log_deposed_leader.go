@@ -1,7 +1,5 @@
 package spec
 
-import "slices"
-
 // This file checks the requests that a leader sends after it has stepped down; see [Profile.SendsAfterStepDown]. Such a request is
 // merely a delayed message if the server could have built it while it led. An entry or a commit index that it has learned since is
 // dangerous, because the receiver may still be in the old term.
@@ -24,46 +22,34 @@ func (m *Machine) beginLeadership(s *server) {
 	if !m.Group.Profile.SendsAfterStepDown || !s.term.exact() {
 		return
 	}
-	commit := max(s.commit.Hi.N, s.commitBeforeRestart)
+	commit := max(s.commit.Hi.N, s.commit.beforeRestart)
 	if l, one := s.logs.one(); one && !l.mayBeLonger() { // it cannot have committed more than its log holds
 		commit = min(commit, l.End)
 	}
-	recent := s.leaderships[max(0, len(s.leaderships)+1-maxLeaderships):]
-	s.leaderships = append(recent, leadership{term: s.term.Lo.N, commit: Bound{commit, m.by}})
-}
-
-// leadership returns what s may have known while it led a term, or nil if there is no record of that.
-func (s *server) leadership(term uint64) *leadership {
-	for i := range slices.Backward(s.leaderships) {
-		if s.leaderships[i].term == term {
-			return &s.leaderships[i]
-		}
-	}
-	return nil
+	s.led.begin(s.term.Lo.N, Bound{commit, m.by})
 }
 
 // allowCountedCommit raises the commit index that s may have reached as leader of its term.
 func (s *server) allowCountedCommit(n uint64, by Mark) {
-	s.commit.upTo(n, by)
-	s.countedCommit = max(s.countedCommit, n)
-	if led := s.leadership(s.term.Lo.N); led != nil {
+	s.commit.allowCounted(n, by)
+	if led := s.led.in(s.term.Lo.N); led != nil {
 		led.commit.raise(n, by)
 	}
 }
 
 // recordLeadership raises the limits of the current leadership of s to its commit index and its matchIndexes.
 func (s *server) recordLeadership() {
-	led := s.leadership(s.term.Lo.N)
+	led := s.led.in(s.term.Lo.N)
 	if led == nil {
 		return
 	}
 	// A snapshot holds only committed entries, and a vote may have brought a commit index too.
-	led.commit.raise(max(s.commit.Lo.N, s.snapshot.covers.Lo.N, s.commitFromVotes), s.commit.Lo.By)
-	for id := range s.match {
+	led.commit.raise(max(s.commit.Lo.N, s.snapshot.covers.Lo.N, s.commit.fromVotes), s.commit.Lo.By)
+	for id := range s.tally.match {
 		if id == len(led.match) {
 			led.match = append(led.match, 0)
 		}
-		led.match[id] = max(led.match[id], s.match[id].Hi.N)
+		led.match[id] = max(led.match[id], s.tally.match[id].Hi.N)
 	}
 }
 
@@ -83,16 +69,21 @@ func (m *Machine) keepOwnLog(s *server) {
 	})
 }
 
-// checkLateSend checks a leader's request that s sends after it has stepped down.
-func (m *Machine) checkLateSend(s *server, msg *Message) {
+// replayLateSend takes a leader's request that s sends after it has stepped down.
+func (m *Machine) replayLateSend(s *server, msg *Message) {
 	if index, term := m.entryOfSuccessor(msg); term != 0 {
 		m.reportLate(s, "entry "+m.position(index, term), "its log did not have that entry while it led", Bound{})
 		return
 	}
-	led := s.leadership(msg.Term)
+	led := s.led.in(msg.Term)
 	if led != nil && s.term.Lo.N == msg.Term { // s is still in that term, so its last acknowledgements may be uncounted
 		m.countAcknowledgements(s)
 	}
+	m.checkLateSend(s, msg, led)
+}
+
+// checkLateSend compares a late request with what s may have known while it led, which may be nil.
+func (m *Machine) checkLateSend(s *server, msg *Message, led *leadership) {
 	if led == nil || led.commit.N == Any { // no limit is known
 		m.decide(lateRequestFromOwnTerm, Unknown)
 		return
@@ -151,7 +142,7 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 	hasLeftTerm := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		steppedDown := hasLeftTerm || s.is(Leader) != Holds
+		steppedDown := hasLeftTerm || s.role.is(Leader) != Holds
 		return steppedDown && m.mayHaveLed(s, msg.Term)
 	case RequestVoteRequest:
 		if vote, isOnDisk := s.disk.vote(msg.Term); hasLeftTerm { // only a vote for another server rules out that it campaigned then
@@ -161,7 +152,7 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 		if msg.Term != s.term.Lo.N || !s.vote.may(s.id) {
 			return false
 		}
-		return !s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil
+		return !s.role.possible.has(Candidate) || m.leaderOf(msg.Term) != Nil
 	}
 	return false
 }
@@ -171,8 +162,8 @@ func (m *Machine) mayHaveLed(s *server, term uint64) bool {
 	if leader := m.leaderOf(term); leader != Nil {
 		return leader == s.id
 	}
-	mayHaveWonUnseen := term <= s.unseenLeaderTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
+	mayHaveWonUnseen := term <= s.led.unseenUpTo || m.missing.linesOf(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
 	// In its current term, a former leader is a follower that has voted for itself.
-	leadershipIsOver := term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id)
+	leadershipIsOver := term < s.term.Lo.N || s.role.shown == Follower && s.vote.may(s.id)
 	return mayHaveWonUnseen && leadershipIsOver
 }

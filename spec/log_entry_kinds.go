@@ -11,7 +11,7 @@ const maxKindSearch = 1 << 10
 // rememberKind records the kind of the entry t, which a line of s shows.
 func (m *Machine) rememberKind(s *server, t Tip, kind EntryKind) {
 	p := &m.Group.Profile
-	maySkip := p.AppliesCommandsOnly || m.impliesMessages() // a later line may show that no-ops are not applied
+	maySkip := p.AppliesCommandsOnly || m.missing.impliedMessages // a later line may show that no-ops are not applied
 	mustBeApplied := kind == Command && maySkip
 	countsInElections := kind == Signature && p.SignedCommits
 	if mustBeApplied || countsInElections {
@@ -33,7 +33,7 @@ func (m *Machine) lastOfKind(log Tip, after uint64, kind EntryKind) *content {
 // checkSkippedCommand reports a breach of rule, and returns true, if the state machine of s must skip a known command to reach an index.
 // what describes the current step for the message. It is a format, in which %d stands for the step's own index.
 func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what string) bool {
-	mayLoadSnapshotUnseen := m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 // which skips commands legally
+	mayLoadSnapshotUnseen := m.missing.byDesign(ShowsSnapshots | ShowsReceives) // which skips commands legally
 	if index <= s.applied.Hi.N || mayLoadSnapshotUnseen {
 		return false
 	}
@@ -72,8 +72,8 @@ func (m *Machine) committedLog(s *server, index uint64) (at Tip, known bool) {
 
 // lastSignature returns the index of the last entry that is known to count for s in an election, if its log is l.
 func (m *Machine) lastSignature(s *server, l *Log) uint64 {
-	if s.committableIndex != 0 { // a line has shown it
-		return s.committableIndex
+	if s.signatures.last != 0 { // a line has shown it
+		return s.signatures.last
 	}
 	if e := m.lastOfKind(l.Base, 0, Signature); e != nil {
 		return e.index

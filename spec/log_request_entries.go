@@ -54,7 +54,7 @@ func (m *Machine) foreignEntry(a *Action) (index, term uint64) {
 // noteWrongRequest remembers that a request is already wrong when s sends it. It is judged there, and not again when it arrives.
 func (m *Machine) noteWrongRequest(s *server, a *Action) {
 	if index, _ := m.foreignEntry(a); index != 0 || m.isFaulty() {
-		s.wrongEntriesTerm = a.Message.Term
+		s.led.noteWrongEntries(a.Message.Term)
 	}
 }
 
@@ -62,7 +62,7 @@ func (m *Machine) noteWrongRequest(s *server, a *Action) {
 func (m *Machine) checkArrivesAsSent(s *server, a *Action) {
 	msg := &a.Message
 	// Only the log of the term's leader is known. A request that was wrong from the start was judged when it was sent.
-	if m.leaderOf(msg.Term) != msg.From || m.server(msg.From).wrongEntriesTerm == msg.Term {
+	if m.leaderOf(msg.Term) != msg.From || m.server(msg.From).led.wrongEntriesTerm == msg.Term {
 		return
 	}
 	m.checkEntriesInRow(s, a)

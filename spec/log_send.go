@@ -3,43 +3,35 @@ package spec
 // This file checks the messages of replication when they are sent (Raft §5.3). A leader sends only entries that it has, and no
 // higher commit index than its own. A follower acknowledges only entries that match its leader's.
 
-// checkSendsAsLeader checks AppendEntries, heartbeats and snapshots.
-func (m *Machine) checkSendsAsLeader(s *server, msg *Message) {
-	if s.role == Leader && s.roles.has(Leader) { // the fast path of requireLeader
-		m.decide(AppendFromLeader, Holds)
-	} else {
-		m.requireLeader(s, AppendFromLeader, sent[msg.Type])
-	}
-	m.noteLeader(s.id, msg.Term)
-	if msg.Has&MsgLeaderMatch != 0 {
-		m.checkKeepsMatch(s, msg.To, msg)
-	}
-	// Check the entries or the snapshot, and then leaderCommit. logPlace means that the line shows both an index and its term.
-	switch {
-	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex+msg.Entries > 0:
-		m.checkSendsEntries(s, msg)
-	case msg.Type == InstallSnapshotRequest && msg.Has&MsgLogIndex != 0 && msg.LogIndex > 0:
-		m.checkRestsOnCommit(s, msg.LogIndex, SnapshotCommitted)
-		if msg.Has&MsgLogTerm != 0 && msg.LogTerm != 0 {
-			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SnapshotTerm)
-		}
-	}
-	if msg.Has&MsgCommit == 0 {
+// claimSentSnapshot takes the last entry of a snapshot that s sends. It must be committed, and in the log of s.
+func (m *Machine) claimSentSnapshot(s *server, msg *Message) {
+	if msg.Has&MsgLogIndex == 0 || msg.LogIndex == 0 {
 		return
 	}
+	m.claimRestsOnCommit(s, msg.LogIndex, SnapshotCommitted)
+	if msg.Has&MsgLogTerm != 0 && msg.LogTerm != 0 {
+		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SnapshotTerm)
+	}
+}
+
+// claimSentCommit takes the leaderCommit of a request. s must have committed that much.
+func (m *Machine) claimSentCommit(s *server, msg *Message) {
 	if msg.Type == HeartbeatRequest && msg.To != s.id {
 		m.checkHeartbeatWithinMatch(s, msg)
 	}
 	if m.action.shows(HasCommit) {
-		m.checkRestsOnCommit(s, msg.Commit, SendsOwnCommit)
+		m.claimRestsOnCommit(s, msg.Commit, SendsOwnCommit)
 	} else { // the line shows no commit index, so infer it from leaderCommit
-		m.checkCommitsAtLeast(s, msg.Commit, SendsOwnCommit)
+		m.claimCommitsAtLeast(s, msg.Commit, SendsOwnCommit)
 	}
 }
 
-// checkSendsEntries checks that the entries which a request names are in the log of s.
-func (m *Machine) checkSendsEntries(s *server, msg *Message) {
-	checkHasEntry := func(index, term uint64) {
+// claimSentEntries checks that the entries which a request names are in the log of s.
+func (m *Machine) claimSentEntries(s *server, msg *Message) {
+	if msg.Has&logPlace != logPlace || msg.LogIndex+msg.Entries == 0 { // the line names none
+		return
+	}
+	claimEntry := func(index, term uint64) {
 		if term > msg.Term && m.needsPendingRequest(s, index, term) {
 			s.ruleOutPendingRequests() // taking one would have made it a follower in the entry's term
 			m.reportWrongEntry(s, index, term, SendsOwnLog)
@@ -47,7 +39,7 @@ func (m *Machine) checkSendsEntries(s *server, msg *Message) {
 		m.claimEntryTerm(s, index, term, SendsOwnLog)
 	}
 	if msg.LogIndex > 0 {
-		checkHasEntry(msg.LogIndex, msg.LogTerm)
+		claimEntry(msg.LogIndex, msg.LogTerm)
 		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
@@ -55,7 +47,7 @@ func (m *Machine) checkSendsEntries(s *server, msg *Message) {
 	m.checkEntriesInRow(s, m.action)
 	end := msg.LogIndex + msg.Entries
 	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
-		checkHasEntry(end, msg.LastTerm)
+		claimEntry(end, msg.LastTerm)
 	}
 	if truth := m.reaches(s, end); truth == Fails {
 		m.reportWrongEntry(s, end, 0, SendsWithinLog)
@@ -80,11 +72,11 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 // prevLogIndex to protect the receiver.
 func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
 	// Messages without a line may have acknowledged more; see infer_unseen_requests.go.
-	acknowledgedUnseen := s.hasUnseenAnswers || msg.Commit < s.newerEntryIndex
+	acknowledgedUnseen := s.unseen.answers || msg.Commit < s.unseen.newerEntry
 	if acknowledgedUnseen || m.mayHaveUnseenRequest(s) || msg.Has&MsgLogIndex != 0 {
 		return
 	}
-	match := s.matchOf(msg.To).Hi
+	match := s.tally.acknowledged(msg.To).Hi
 	if b := m.breaks(SendsOwnCommit, s, Is(msg.Commit <= match.N)); b != nil {
 		b.Message = sprintf("leader %s told %s in a heartbeat that %d is committed; %s has acknowledged %d",
 			m.Name(s.id), m.Name(msg.To), m.written(msg.Commit), m.Name(msg.To), m.written(match.N))
@@ -94,8 +86,8 @@ func (m *Machine) checkHeartbeatWithinMatch(s *server, msg *Message) {
 	}
 }
 
-// checkAnswersLeader checks a follower's acknowledgement or refusal against its log.
-func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
+// answerLeader checks a follower's acknowledgement or refusal against its log.
+func (m *Machine) answerLeader(s *server, msg *Message) {
 	switch {
 	case msg.Has&MsgSuccess == 0: // the line does not show the result
 		return
@@ -108,16 +100,16 @@ func (m *Machine) checkAnswersLeader(s *server, msg *Message) {
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
 		return
 	}
-	if s.role != PreCandidate { // the answer may have waited for the disk, and a pre-vote changes nothing
-		m.requireRole(s, Follower, StepDownOnAppend, "accepts entries")
+	if s.role.shown != PreCandidate { // the answer may have waited for the disk, and a pre-vote changes nothing
+		m.checkRole(s, Follower, StepDownOnAppend, "accepts entries")
 	}
-	s.inferRole(Follower, m.by)
-	m.checkHasAcknowledgedLog(s, msg)
+	s.role.infer(Follower, m.by)
+	m.claimAcknowledgedLog(s, msg)
 }
 
-// checkHasAcknowledgedLog checks that s has what it acknowledges. Acknowledging 7 in term 3 claims that s has the log of the leader
+// claimAcknowledgedLog checks that s has what it acknowledges. Acknowledging 7 in term 3 claims that s has the log of the leader
 // of term 3, up to entry 7.
-func (m *Machine) checkHasAcknowledgedLog(s *server, msg *Message) {
+func (m *Machine) claimAcknowledgedLog(s *server, msg *Message) {
 	acked := m.leaderLog(msg.Term, msg.Match)
 	if l, one := s.logs.one(); one && m.hasPrefix(l, acked) == Holds {
 		l.noteReaches(acked.Index)
@@ -129,7 +121,7 @@ func (m *Machine) checkHasAcknowledgedLog(s *server, msg *Message) {
 	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
-	if m.tryNarrowingLogs(s, func(l *Log) bool {
+	fits := m.tryNarrowingLogs(s, func(l *Log) bool {
 		hasAcked := m.hasPrefix(l, acked)
 		if hasAcked == Unknown {
 			truth = Unknown
@@ -140,14 +132,11 @@ func (m *Machine) checkHasAcknowledgedLog(s *server, msg *Message) {
 		}
 		l.noteReaches(acked.Index)
 		return hasAcked != Fails
-	}) {
-		m.decide(AckMatchesLog, truth)
-		return
-	}
-	if b := m.breaks(AckMatchesLog, s, Fails); b != nil {
+	})
+	if b := m.breaks(AckMatchesLog, s, truth.And(Is(fits))); b != nil {
 		b.Message = sprintf("server %s told leader %s of term %d that it holds the log up to %s; its own %s",
 			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(acked), m.hasAt(s, acked.Index))
-		m.becauseSent(b, s.leaderRequests.last(AppendEntriesRequest, Nil, 0))
+		m.becauseSent(b, s.received.fromLeaders.last(AppendEntriesRequest, Nil, 0))
 		b.Allowed = "acknowledging only entries that match the leader's log"
 		m.finish(b, sprintf("acknowledges %d", m.written(msg.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageResult)
 	}

@@ -5,13 +5,17 @@ import "slices"
 // This file checks the entries that a line shows being written (Raft §5.3). Only a leader creates entries, and in its own term. No
 // write leaves a gap, and terms never fall along a log.
 
-// clientRequest replays a leader appending entries, or preparing to.
-func (m *Machine) clientRequest(s *server, a *Action) {
-	// The step changes neither the term nor the role. So unless the line has shown the state before it, take those from after it.
+// claimRoleBeforeAppend takes the term and the role with which s appends. The step changes neither, so unless the line has shown the
+// state before it, they are those from after it.
+func (m *Machine) claimRoleBeforeAppend(s *server, after *State) {
 	if !m.showedStateBefore {
-		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
+		m.claim(s, &State{Has: after.Has & (HasTerm | HasRole), CurrentTerm: after.CurrentTerm, Role: after.Role})
 	}
-	m.requireLeader(s, EntryOrigin, "appends a new entry")
+	m.inferWin(s)
+}
+
+// followProposal takes what a leader's new entries show before they are written: that it leads, and which voters or signatures come.
+func (m *Machine) followProposal(s *server, a *Action) {
 	hasAppended := !m.isFaulty() && a.Flags&Tentative == 0
 	if hasAppended && a.shows(HasTerm) && !m.mayBootstrap(s.term.Lo.N) { // whatever lines are missing, it claims to lead
 		m.noteLeader(s.id, s.term.Lo.N)
@@ -20,38 +24,33 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 		m.keepOwnLog(s)
 	}
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
-		m.checkConfigProposal(s, a)
+		m.proposeConfigs(s, a)
 	}
 	if m.tracksProposals() {
 		m.countProposal(s, a)
 	}
-	for i := range a.Entries {
-		m.checkLeadersEntry(s, &a.Entries[i])
+	if m.showsCommittable() {
+		s.signatures.announce(a.Entries)
 	}
-	m.checkWrites(s, a)
 }
 
-// checkLeadersEntry checks that a new entry of a leader has its term.
-func (m *Machine) checkLeadersEntry(s *server, e *Entry) {
-	if e.Kind == Signature && s.nextSignatureIndex == 0 && m.showsCommittable() { // only with [Profile.SignedCommits]
-		s.nextSignatureIndex = e.Index
-	}
+// isNewWithTerm reports whether s creates an entry whose term can be compared with its own.
+func (m *Machine) isNewWithTerm(s *server, e *Entry) bool {
 	l, one := s.logs.one()
 	termsKnown := e.Term != 0 && s.term.exact()
 	alreadyInLog := one && e.Index <= l.End
-	if !termsKnown || alreadyInLog || m.mayBootstrap(e.Term) {
-		return
-	}
-	if b := m.breaks(LeaderEntryTerm, s, Is(e.Term == s.term.Lo.N)); b != nil {
-		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term",
-			m.Name(s.id), s.term.Lo.N, e.Term)
-		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
-		m.finish(b, sprintf("appends an entry of term %d", e.Term), FieldTerm, FieldEntryTerm)
-	}
+	return termsKnown && !alreadyInLog && !m.mayBootstrap(e.Term)
 }
 
-// checkWrites checks the entries that a line shows to be written to the log of s.
-func (m *Machine) checkWrites(s *server, a *Action) {
+func (m *Machine) reportEntryOfOtherTerm(b *Breach, s *server, e *Entry) {
+	b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term",
+		m.Name(s.id), s.term.Lo.N, e.Term)
+	b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
+	m.finish(b, sprintf("appends an entry of term %d", e.Term), FieldTerm, FieldEntryTerm)
+}
+
+// claimWrites checks the entries that a line shows to be written to the log of s.
+func (m *Machine) claimWrites(s *server, a *Action) {
 	if len(a.Entries) == 0 {
 		return
 	}
@@ -64,13 +63,13 @@ func (m *Machine) checkWrites(s *server, a *Action) {
 		if i > 0 {
 			prevTerm = a.Entries[i-1].Term
 		}
-		m.checkEntryAllowed(s, e, prevTerm)
+		m.admitEntry(s, e, prevTerm)
 	}
-	m.checkLogAfterWrites(s, a)
+	m.claimLogAfterWrites(s, a)
 }
 
-// checkLogAfterWrites checks where the written entries stand in the log of s, and moves its end there.
-func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
+// claimLogAfterWrites checks where the written entries stand in the log of s, and moves its end there.
+func (m *Machine) claimLogAfterWrites(s *server, a *Action) {
 	last := &a.Entries[len(a.Entries)-1]
 	leaderStores := a.Flags&(Persisting|Durable) != 0 && s.leads()
 	switch {
@@ -79,9 +78,7 @@ func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
 	case leaderStores && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
 		return // a leader writes to its disk in the background, and has appended more since
 	case last.Index == 0: // the line does not say where
-		for i := range s.logs.all() {
-			s.logs.of[i].End = Any
-		}
+		s.logs.forgetEnds()
 		return
 	}
 	m.checkContiguous(s, &a.Entries[0])
@@ -91,7 +88,7 @@ func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
 	appendsAtEnd := one && l.isFullyKnown() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
-		m.checkLogEnd(s, last.Index, last.Term, nil)
+		m.claimLogEnd(s, last.Index, last.Term, nil)
 	}
 	if m.isFaulty() && appendsAtEnd { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
@@ -99,6 +96,19 @@ func (m *Machine) checkLogAfterWrites(s *server, a *Action) {
 		}
 		s.logs.set(Log{Base: end, End: end.Index, Led: ledTerm}, m.by)
 	}
+}
+
+// admitEntry judges the term of an entry in the log of s. If need be, it first lets s enter that term without a line.
+func (m *Machine) admitEntry(s *server, e *Entry, prevTerm uint64) {
+	after := &m.action.After
+	// If the line itself shows a current term below that of its last entry, no unseen term explains it. Term 0 is exempt, since a
+	// program may write its first entries in it.
+	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.missing.byAuthorsChoice
+	needsLaterTerm := e.Term > max(s.term.Hi.N, m.Group.Profile.BootstrapTerm)
+	if needsLaterTerm && m.missing.roleChanges && !showsLowerTerm {
+		m.allowLaterTerms(s)
+	}
+	m.checkEntryAllowed(s, e, prevTerm)
 }
 
 // checkEntryAllowed checks that an entry's term is between the previous entry's term and the server's current term. If prevTerm
@@ -113,14 +123,6 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 		prevTerm = m.lastTerm(l)
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
-	after := &m.action.After
-	// If the line itself shows a current term below that of its last entry, no unseen term explains it. Term 0 is exempt, since a
-	// program may write its first entries in it.
-	showsLowerTerm := after.CurrentTerm > 0 && after.CurrentTerm < after.lastTerm() && m.isOwnTrace()
-	needsLaterTerm := e.Term > s.term.Hi.N && !bootstraps
-	if needsLaterTerm && !m.roleChangesHaveLines() && !showsLowerTerm { // it may have entered that term without a line
-		m.allowLaterTerms(s)
-	}
 	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
 		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's",
@@ -152,21 +154,21 @@ func (m *Machine) checkContiguous(s *server, e *Entry) {
 	}
 }
 
-// checkShownEntries checks the entries on a line against the server's log, and records their contents.
-func (m *Machine) checkShownEntries(s *server, a *Action) {
+// claimShownEntries checks the entries on a line against the server's log, and records their contents.
+func (m *Machine) claimShownEntries(s *server, a *Action) {
 	if a.Kind == Apply { // commit_apply.go checks applied entries
 		return
 	}
 	if a.Flags&Tentative == 0 {
-		m.checkHoldsEntries(s, a)
+		m.claimHeldEntries(s, a)
 	}
 	for i := range a.Entries {
 		m.noteEntryKind(&a.Entries[i])
 	}
 }
 
-// checkHoldsEntries is [Machine.checkShownEntries] for a step that has happened.
-func (m *Machine) checkHoldsEntries(s *server, a *Action) {
+// claimHeldEntries is [Machine.claimShownEntries] for a step that has happened.
+func (m *Machine) claimHeldEntries(s *server, a *Action) {
 	rule := AppendNeedsRequest
 	if a.Kind == Send {
 		rule = SendsOwnLog

@@ -7,28 +7,30 @@ package spec
 // because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasTerm != 0 && !s.isKnownInTerm(c.CurrentTerm) {
-		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.roleChangesHaveLines() { // its Timeout needs no line of its own
+		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && m.missing.roleChanges { // its Timeout needs no line of its own
 			m.allowCampaign(s)
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
-	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
+	if c.Has&HasRole != 0 && s.role.possible != only(c.Role) {
 		m.claimRole(s, c.Role)
 	}
 	if c.Has&HasVote != 0 {
 		m.claimVote(s, c)
 	}
 	if c.Has&HasCommittable != 0 {
-		s.committableIndex = c.Committable
-		s.nextSignatureIndex = 0
+		s.signatures.show(c.Committable)
 	}
 
 	// The configuration and the log come before the commit index, which is checked against both.
-	reconfigured := c.Has&HasConfig != 0 && m.claimConfig(s, c)
+	reconfigured := c.Has&HasConfig != 0 && s.config() != c.Config
+	if c.Has&HasConfig != 0 {
+		m.claimConfig(s, c)
+	}
 	if c.Has&HasLastIndex != 0 {
 		m.claimLog(s, c)
-		if s.commitBeforeRestart == Any { // a restart that no line shows came before this one, and committed entries stay in the log
-			s.commitBeforeRestart = c.LastIndex
+		if s.commit.beforeRestart == Any { // a restart that no line shows came before this one, and committed entries stay in the log
+			s.commit.recallBeforeRestart(c.LastIndex)
 		}
 	}
 	newSnapshot := c.Has&HasSnapshot != 0 && c.SnapshotIndex > s.snapshot.covers.Lo.N
@@ -37,16 +39,16 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 	appliesConfig := reconfigured && m.Group.Profile.ConfigOnApply
 	if appliesConfig {
-		m.checkCommitsBeforeApplying(s, c)
+		m.claimCommitBeforeApplying(s, c)
 	}
 	if c.Has&HasCommit != 0 {
 		if s.commit.is(c.CommitIndex) {
 			m.decide(CommitMonotonic, Holds)
 		} else {
-			m.claimCommit(s, c.CommitIndex)
+			m.claimCommit(s, c)
 		}
 		if m.Group.Profile.CommitMayFall {
-			s.commitFall.noteCommit(c.CommitIndex)
+			s.commit.fall.noteCommit(c.CommitIndex)
 		}
 	}
 
@@ -55,19 +57,19 @@ func (m *Machine) claim(s *server, c *State) {
 		m.checkCoversCommitted(s, c.SnapshotIndex)
 	}
 	if appliesConfig && !m.lineIsState { // for a state, see [Machine.checkUsesConfigOfLog]
-		m.checkConfigApplied(s, s.config())
+		m.claimAppliedConfig(s, s.config())
 	}
 	if c.Has&HasApplied != 0 {
 		m.claimApplied(s, c.AppliedIndex)
 	}
 	if c.Has&HasFirstIndex != 0 {
-		m.checkBeginsAt(s, c.FirstIndex, LogFollowsSnapshot)
+		m.claimFirstIndex(s, c.FirstIndex, LogFollowsSnapshot)
 	}
 }
 
 // isKnownInTerm reports whether s is known to be in a term already. After a restart it is not: the next term that it shows
 // says what the disk has kept.
-func (s *server) isKnownInTerm(term uint64) bool { return s.term.is(term) && !s.storedTermUnknown }
+func (s *server) isKnownInTerm(term uint64) bool { return s.term.is(term) && !s.term.isUnread }
 
 // lastTerm returns the term of the last entry, 0 if the line does not show it.
 func (c *State) lastTerm() uint64 {

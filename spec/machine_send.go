@@ -6,7 +6,7 @@ package spec
 // replaySend checks a message that s sends. It notes what the message may cause, then checks its term, and then its contents.
 func (m *Machine) replaySend(s *server, msg *Message) {
 	// The receipt may be missing from the trace, so the receiver may act on the message from now on.
-	if m.deliversOnSend() && msg.To != Nil {
+	if m.missing.oneEndOfMessages && msg.To != Nil {
 		if to := m.server(msg.To); msg.Has&MsgTerm != 0 {
 			m.allowEffectsOf(to, msg)
 		} else {
@@ -14,14 +14,14 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 		}
 	}
 	if msg.Type == InstallSnapshotRequest && msg.To != Nil { // further chunks may follow without lines
-		s.chunksSentTerm = msg.Term
-		m.server(msg.To).chunksReceivedTerm.raise(msg.Term, m.by)
+		s.led.noteSnapshotSent(msg.Term)
+		m.server(msg.To).received.chunksTerm.raise(msg.Term, m.by)
 	}
 	if m.Group.Profile.CommitMayFall && (msg.Type == AppendEntriesResponse || msg.Type == HeartbeatResponse) {
-		s.commitFall.noteAnswer(&m.action.After)
+		s.commit.fall.noteAnswer(&m.action.After)
 	}
 	if msg.relaysCommit() {
-		m.checkRestsOnCommit(s, msg.Commit, SendsOwnCommit)
+		m.claimRestsOnCommit(s, msg.Commit, SendsOwnCommit)
 	}
 	switch {
 	// A pre-vote may carry a term that its sender has not entered, so it says nothing about the sender's state.
@@ -35,30 +35,24 @@ func (m *Machine) replaySend(s *server, msg *Message) {
 		return
 	case m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg): // it was built in an earlier state
 		if msg.Type != RequestVoteRequest { // only a leader's earlier state is remembered
-			m.checkLateSend(s, msg)
+			m.replayLateSend(s, msg)
 		}
 		return
 	case s.term.is(msg.Term):
 		m.decide(termRule(msg), Holds)
 	case m.mayAnswerBareHeartbeat(s, msg):
 		return
-	case !m.checkMessageTerm(s, msg):
-		return
+	default:
+		if isInTerm := m.claimMessageTerm(s, msg); !isInTerm {
+			return
+		}
 	}
 	// From here on, s is in the term of the message.
-	switch msg.Type {
-	case RequestVoteRequest:
-		m.replayVoteRequest(s, msg)
-	case RequestVoteResponse:
-		if msg.Success {
-			m.checkGrant(s, msg)
+	m.next(s, Send, &m.action.After)
+	if !m.missing.linesOf(ShowsPersist) && msg.Type != TimeoutNow { // that message promises nothing that a disk must keep
+		if m.action.Flags&Durable != 0 { // the line shows the write and the message
+			m.noteStored(s, m.action)
 		}
-	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		m.checkSendsAsLeader(s, msg)
-	case AppendEntriesResponse:
-		m.checkAnswersLeader(s, msg)
-	}
-	if m.believes(ShowsPersist) && msg.Type != TimeoutNow { // that message promises nothing that a disk must keep
 		m.checkWrittenFirst(s, msg)
 	}
 }
@@ -71,9 +65,9 @@ func termRule(msg *Message) *Rule {
 	return MessageTerm
 }
 
-// checkMessageTerm checks the term of a message when its sender s is not known to be in that term. It returns false if the rest
+// claimMessageTerm checks the term of a message when its sender s is not known to be in that term. It returns false if the rest
 // of the message should not be checked.
-func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
+func (m *Machine) claimMessageTerm(s *server, msg *Message) bool {
 	rule := termRule(msg)
 	truth := Holds
 	switch {
@@ -85,7 +79,7 @@ func (m *Machine) checkMessageTerm(s *server, msg *Message) bool {
 	case msg.Term > s.term.Lo.N && m.action.After.Has&HasTerm != 0: // this very line shows its term
 		m.reportWrongTerm(s, msg.Term, rule)
 		return false
-	case msg.Type == RequestVoteRequest && !m.roleChangesHaveLines(): // the line that names its election may come later
+	case msg.Type == RequestVoteRequest && m.missing.roleChanges: // the line that names its election may come later
 		s.term.upTo(msg.Term, m.by)
 	}
 	m.claimTerm(s, msg.Term, rule)
@@ -106,37 +100,17 @@ func (s *server) ruleOutPendingRequests() {
 	s.logs.set(*s.logs.lastShown(), s.logs.by)
 }
 
-// requireRole checks that s has the role that a step needs. what names the step: "asks for a vote".
-func (m *Machine) requireRole(s *server, r Role, rule *Rule, what string) {
-	if b := m.breaks(rule, s, s.is(r)); b != nil {
-		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role, r)
+// checkRole checks that s has the role that a step needs. what names the step: "asks for a vote".
+func (m *Machine) checkRole(s *server, r Role, rule *Rule, what string) {
+	if b := m.breaks(rule, s, s.role.is(r)); b != nil {
+		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role.shown, r)
 		b.Allowed = sprintf("becoming %s first", r)
 		m.finish(b, what, FieldAction, FieldRole, FieldTerm)
-	}
-}
-
-// is reports whether s has a role. It holds if a line has shown that one last, though the
-// server may have stepped down since.
-func (s *server) is(r Role) Truth {
-	switch {
-	case !s.roles.has(r):
-		return Fails
-	case s.role == r || s.roles == only(r):
-		return Holds
-	}
-	return Unknown
-}
-
-// inferRole infers the role of s from a message, if no line has shown its role in this term.
-func (s *server) inferRole(r Role, by Mark) {
-	if s.role == UnknownRole && s.roles.has(r) {
-		s.role = r
-		s.rolesBy = by
 	}
 }
 
 // mayAnswerBareHeartbeat reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see
 // [Profile.BareHeartbeats]. Its term may be one that s has left meanwhile, or a leader's that no line of s shows yet.
 func (m *Machine) mayAnswerBareHeartbeat(s *server, msg *Message) bool {
-	return m.Group.Profile.BareHeartbeats && msg.Type == HeartbeatResponse && msg.Term <= max(s.term.Lo.N, s.highestTermReceived.N)
+	return m.Group.Profile.BareHeartbeats && msg.Type == HeartbeatResponse && msg.Term <= max(s.term.Lo.N, s.received.highestTerm.N)
 }

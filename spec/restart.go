@@ -2,55 +2,27 @@ package spec
 
 import "slices"
 
-// This file replays a crash and a restart (raft.tla Restart, Raft Figure 2). A server loses its role and its commit index, and may
+// This file serves [Machine.restart] (Raft Figure 2). A server loses its role and its commit index, and may
 // lose any write that nobody has seen. It must keep what restart_disk.go has proven to be on its disk.
 //
 // Two sets of logs take part. s.disk.logs has every log that the server may have written, and s.logs those that it may have in
 // memory. A restart adds s.logs to s.disk.logs, and then reads back a prefix of one of them. That prefix must include s.disk.proof,
 // the last entry that the server has acknowledged, unless a later leader has replaced it.
 
-// crash replays Restart: s keeps only what is on its disk. c is the state after the restart. isCertain is false if the
-// restart is only assumed; then messages to s may still be in flight. Each stage overwrites what the earlier ones read.
-func (m *Machine) crash(s *server, c *State, isCertain bool) {
-	logsBefore, configs, configIndex := s.logs, s.configs, s.configIndex
-
-	// What s may have done and written before the crash.
+// crash ends the process of s, which may have done and written more than its lines show. c is its state after the restart. isNew says
+// that s comes back as a new server; see [Machine.beginIncarnation].
+func (m *Machine) crash(s *server, c *State, isCertain bool) (isNew bool) {
 	if termWasShown := s.term.Lo.By.Ref != 0; termWasShown {
 		m.countAcknowledgements(s) // what it may have committed when it led
 	}
-	if m.impliesMessages() && m.action.Stored == nil { // neither a receipt nor this line shows what is on its disk
+	if m.missing.impliedMessages && m.action.Stored == nil { // neither a receipt nor this line shows what is on its disk
 		m.persistWonTerm(s)
 	}
 	staysVoter := c.showsEmptyLog() && m.staysVoter(s)
 	m.settleDiskAtCrash(s, c, isCertain)
-
-	// The new process, and its variables.
-	isNew := m.beginIncarnation(s, c, staysVoter)
+	isNew = m.beginIncarnation(s, c, isCertain, staysVoter)
 	m.allowStoredTermAndCommit(s, c)
-	m.resetVolatileState(s, isNew)
-	m.limitCommitAfterRestart(s, c, isNew)
-	if isCertain {
-		s.hasUnseenRequests = false
-		s.hasUnseenAnswers = false
-		s.markOffersComplete()
-		if !m.deliversOnSend() { // otherwise its messages may still arrive
-			s.forgetMessages()
-		}
-	}
-
-	// The log that it reads back.
-	s.logs = m.checkLogsReadBack(s, c)
-	if m.mayBootstrap(s.term.Lo.N) {
-		s.allowAppendsIn(m.Group.Profile.BootstrapTerm)
-	}
-	m.narrowDiskLogs(s)
-	l, one := s.logs.one()
-	logIsKnown := one && l.isFullyKnown()
-	logIsUnchanged := logIsKnown && logsBefore.hasOne() && logsBefore.lastShown().Base == l.Base
-	if logIsUnchanged && !m.Group.Profile.ConfigOnApply { // then so is its configuration
-		s.configs = configs
-		s.configIndex = configIndex
-	}
+	return isNew
 }
 
 func (c *State) showsEmptyLog() bool { return c.Has&HasLastIndex != 0 && c.LastIndex == 0 }
@@ -58,55 +30,46 @@ func (c *State) showsEmptyLog() bool { return c.Has&HasLastIndex != 0 && c.LastI
 // settleDiskAtCrash brings s.disk up to the moment of the crash. c is the state after the restart.
 func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 	d := &s.disk
-	s.logs = m.logsAfterPending(s) // every log it may have had, shown or not
+	s.logs.replaceBy(m.logsAfterPending(s)) // every log it may have had, shown or not
 	m.ruleOutAppends(s, c)
-	s.forgetEndIfLed(0) // in any term
-	// checkLogsReadBack needs a list of logs, so "any log" becomes one log with an unknown end.
-	unknownEnd := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
-	if s.logs.any || d.logs.any {
-		d.logs = unknownEnd
-	}
+	s.logs.forgetEndIfLed(0) // in any term
+	d.listLogs(s.logs.any)
 	m.allowLogsOnDisk(s)
-	if d.logs.any { // too many to track
-		d.logs = unknownEnd
-	}
+	d.listLogs(false)                                           // they may have become too many to track
 	if m.by.kind() == Restart && m.action.Flags&Unplaced != 0 { // the receipts that prove its disk may belong after this line
-		d.term = Bound{}
-		d.votes = [4]ballot{}
-		d.proof = Tip{}
-		d.askedTerm = Bound{}
+		d.dropProofs()
 	}
 	if isCertain {
-		d.crashedIn = max(d.crashedIn, s.term.Lo.N)
+		d.crashIn(s.term.Lo.N)
 	}
 }
 
 // beginIncarnation records the start of s, whose state is then c. It reports whether s is a new server: either nothing was known
 // about it, or it has been wiped and added again. staysVoter rules out the latter.
-func (m *Machine) beginIncarnation(s *server, c *State, staysVoter bool) (isNew bool) {
+func (m *Machine) beginIncarnation(s *server, c *State, isCertain, staysVoter bool) (isNew bool) {
 	d, emptyLog := &s.disk, c.showsEmptyLog()
-	isNew = s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0
+	isNew = s.lines.start == 0 && s.term.open() && s.term.Lo.N == 0
 	emptyDisk := emptyLog && c.Has&HasTerm != 0 && c.CurrentTerm == 0
-	s.snapshot.noneOfItsOwn = isNew && emptyDisk
-	s.unexplainedConfig = Mark{}
+	s.snapshot.start(isNew && emptyDisk)
+	s.voters.stopWaiting()
 	if emptyLog { // whoever starts it names its configuration
 		m.forgetBaseConfig(s)
 	}
 	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
 	// it again.
 	mayBeWiped := emptyLog && d.term.N > 0 && !m.showsOldDisk(s, c)
-	if mayBeWiped && !staysVoter && m.mayBeRemoved(s, s.configSince.Ref) {
+	if mayBeWiped && !staysVoter && m.mayBeRemoved(s, s.voters.since.Ref) {
 		m.checkEmptyReturn(s, c)
 		m.startFresh(s)
 		d.logs.add(Log{})
-		s.term = Range{}
-		s.commit = Range{}
+		s.term.between(0, 0, Mark{})
+		s.commit.between(0, 0, Mark{})
 		isNew = true
 	}
-	s.startedAt = m.ref
-	s.lastOfferedLog = offered{}
-	if s.hasUnseenRequests { // its commit index may have come from any leader
-		s.commitTerm = 0
+	s.lines.restart(m.ref, isCertain)
+	s.campaigns.withdrawOffer()
+	if s.unseen.requests { // its commit index may have come from any leader
+		s.commit.forgetLeader()
 	}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Early: m.action.Flags&Unplaced != 0})
 	return isNew
@@ -122,38 +85,30 @@ func (m *Machine) allowStoredTermAndCommit(s *server, c *State) {
 	}
 	// What its state machine or its snapshot holds is committed, even if an earlier restart has shown less.
 	s.commit.upTo(max(s.applied.Lo.N, s.snapshot.covers.Lo.N), m.by)
-	if s.commitBeforeRestart != Any { // if no line shows its state machine, that may hold all that was committed before the last restart
-		s.commit.upTo(min(s.commitBeforeRestart, s.applied.Hi.N), m.by)
+	if s.commit.beforeRestart != Any { // if no line shows its state machine, that may hold all that was committed before the last restart
+		s.commit.upTo(min(s.commit.beforeRestart, s.applied.Hi.N), m.by)
 	}
 }
 
 // limitCommitAfterRestart records the most that s may have committed before its restart. c is the state after it.
 func (m *Machine) limitCommitAfterRestart(s *server, c *State, isNew bool) {
 	// It cannot have committed more than its log holds.
-	s.commitBeforeRestart = s.commit.Hi.N
+	s.commit.recallBeforeRestart(s.commit.Hi.N)
 	if c.Has&HasLastIndex != 0 {
-		s.commitBeforeRestart = min(s.commitBeforeRestart, c.LastIndex)
+		s.commit.recallBeforeRestart(min(s.commit.beforeRestart, c.LastIndex))
 	}
 	// That is the limit if no line shows the commit index that it reads back, and it does not write its first entries now.
 	profile := &m.Group.Profile
 	bootstraps := isNew && profile.BootstrapTerm != 0
 	if c.Has&HasCommit == 0 && !profile.RolesAnnounced && !bootstraps {
-		s.commit.Hi.N = s.commitBeforeRestart
+		s.commit.capAt(Bound{s.commit.beforeRestart, s.commit.Hi.By})
 	}
 }
 
 // narrowDiskLogs narrows s.disk.logs after a restart, to the logs that s may have now and the fully known ones that it had before. The
 // latter stay because a process reads back writes that were never flushed, so a later loss of power may still undo a truncation.
 func (m *Machine) narrowDiskLogs(s *server) {
-	d := &s.disk
-	kept := 0
-	for i, l := range d.logs.all() {
-		if l.isFullyKnown() {
-			d.logs.of[kept], d.logTerms[kept] = logEndingWith(l.Base), d.logTerms[i]
-			kept++
-		}
-	}
-	d.logs.n, d.logs.any = kept, false
+	s.disk.keepKnownLogs()
 	m.allowLogsOnDisk(s)
 }
 
@@ -167,7 +122,7 @@ func (m *Machine) ruleOutAppends(s *server, c *State) {
 	for i := range s.logs.all() {
 		l := &s.logs.of[i]
 		ledKnownTerm := l.Led != Any && l.Led > m.Group.Profile.BootstrapTerm
-		endsInKnownRequest := last > l.Led && !s.hasUnseenRequests // an unseen request may have continued its own entries
+		endsInKnownRequest := last > l.Led && !s.unseen.requests // an unseen request may have continued its own entries
 		if ledKnownTerm && (last < l.Led || endsInKnownRequest) {
 			l.stopGrowing()
 		}
@@ -186,58 +141,64 @@ func (m *Machine) noteEntriesLostWithTerm(s *server, term uint64) {
 // startFresh treats s as a new server that reuses an old name, with an empty disk. It owes nothing, but it must not win with
 // the votes that the old server got, which may still be under way.
 func (m *Machine) startFresh(s *server) {
-	s.disk = disk{crashedIn: s.disk.crashedIn, wins: s.disk.wins}
-	s.highestCommit, s.formerCommit = Bound{}, Bound{}
+	s.disk.wipe()
+	s.commits.forget()
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
 }
 
-// resetVolatileState resets everything but the log after a restart. isNew means that nothing was known about s before.
-func (m *Machine) resetVolatileState(s *server, isNew bool) {
-	voteBefore := s.vote
-	termBefore := s.term
-	// The term may fall back to the one proven to be on disk. commitIndex is volatile, so it may fall to 0.
-	s.term = Range{Lo: s.disk.term, Hi: termBefore.Hi}
-	s.term.upTo(s.disk.term.N, s.disk.term.By) // a faulty line may have shown less than is proven
-	s.commit.Lo = Bound{0, m.by}
-	s.applied = unbounded
-	if isNew {
-		s.term.Hi.N = Any
-		s.commit.Hi = Bound{Any, m.by}
-	}
-	s.become(Follower, m.by)
-	term := s.term.Lo.N
-	voteWasKnown := !isNew && s.term.exact() && !voteBefore.Any
-	requestsKnown := !s.hasUnseenRequests && !s.voteRequests.incomplete(term)
-	if voteWasKnown && requestsKnown {
-		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
+// readBackVote sets the votes that s may have after a restart. wasKnown says that the possible votes before it are listed.
+func (m *Machine) readBackVote(s *server, wasKnown bool) {
+	term, mayNotHaveVoted := s.term.Lo.N, s.vote.may(Nil)
+	if wasKnown && s.term.exact() && !s.askedUnseen(term) {
+		s.vote.allow(Nil) // the term is unchanged, but the vote may not have been written
 		// If it had not voted, it may have granted a pending request just before the crash.
-		for i := range s.voteRequests.of {
-			if r := &s.voteRequests.of[i]; r.Type == RequestVoteRequest && r.Term == term && voteBefore.may(Nil) {
-				s.vote.Of.Add(r.From)
+		for i := range s.received.fromCandidates.of {
+			if r := &s.received.fromCandidates.of[i]; r.Type == RequestVoteRequest && r.Term == term && mayNotHaveVoted {
+				s.vote.allow(r.From)
 			}
 		}
 	} else {
-		s.vote = Votes{Any: true, By: m.by}
+		s.vote.forget(m.by)
 	}
 	// A vote that is proven to be on disk overrides all of that.
 	s.recallVote()
-	s.configs = [2]ConfigID{}
-	s.configIndex = 0
-	s.storedTermUnknown = true
 }
 
-// forgetMessages drops the requests and answers that s has received.
-func (s *server) forgetMessages() {
-	s.leaderRequests.clear()
-	s.voteRequests.clear()
-	s.commitLimit = Bound{}
-	s.commitLimitTerm = 0
-	s.formerCommitLimit = 0
-	s.matchedCommit = 0
-	s.highestTermReceived = Bound{}
-	s.commitFall = fall{}
-	s.reset(0)
-	s.laterAnswers.reset(0)
+// readBackVoters gives s the voters from before a restart, if it still has the same log. Otherwise they are unknown.
+func (m *Machine) readBackVoters(s *server, logsBefore *Logs, before *voters) {
+	s.voters.restart()
+	l, one := s.logs.one()
+	logIsKnown := one && l.isFullyKnown()
+	logIsUnchanged := logIsKnown && logsBefore.hasOne() && logsBefore.lastShown().Base == l.Base
+	if logIsUnchanged && !m.Group.Profile.ConfigOnApply {
+		s.voters.countBy(before.configs[beforeLine], before.configs[onLine])
+		s.voters.placeAtIndex(before.index)
+	}
+}
+
+// dropMessages drops the requests and answers that s has received before a crash.
+func (m *Machine) dropMessages(s *server) {
+	s.unseen.ruleOut()
+	s.snapshot.markOffersComplete()
+	if !m.missing.oneEndOfMessages { // otherwise they may still arrive
+		s.received.clear()
+		s.commit.dropMessages()
+		s.tally.clear()
+	}
+}
+
+// claimLogReadBack gives s the logs that it may have read back. c is its state after the restart.
+func (m *Machine) claimLogReadBack(s *server, c *State) {
+	possible := m.checkLogsReadBack(s, c)
+	if !possible.isBounded() && !possible.any { // continue from the log on this line, so that it is reported only once
+		s.disk.dropProvenLog()
+		possible.add(Log{End: c.LastIndex})
+	}
+	s.logs.replaceBy(possible)
+	if m.mayBootstrap(s.term.Lo.N) {
+		s.logs.allowAppendsIn(m.Group.Profile.BootstrapTerm)
+	}
+	m.narrowDiskLogs(s)
 }
 
 // checkLogsReadBack returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
@@ -280,7 +241,7 @@ func (m *Machine) checkLogsReadBack(s *server, c *State) (possible Logs) {
 			possible.add(Log{Base: least, End: c.LastIndex})
 		}
 	}
-	possible.by = m.by
+	possible.cite(m.by)
 	if possible.n > 0 || possible.any {
 		had, one := s.logs.one()
 		isShorter := one && had.isFullyKnown() && c.LastIndex < had.End
@@ -292,9 +253,6 @@ func (m *Machine) checkLogsReadBack(s *server, c *State) (possible Logs) {
 		return possible
 	}
 	m.reportLogAfterRestart(s, c)
-	// Continue from the log on this line, so that it is reported only once.
-	d.proof = Tip{}
-	possible.add(Log{End: c.LastIndex})
 	return possible
 }
 
@@ -308,7 +266,7 @@ func (m *Machine) reportLogAfterRestart(s *server, c *State) {
 		b.Allowed = sprintf("a log that ends at %d or later", m.written(d.proof.Index))
 		b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
 		// Without an acknowledgement, a commit has proved the entry: either one of s itself, or one of another leader.
-		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.Group.Shows&ShowsPersist == 0 {
+		if m.leaderOf(d.proofTerm) == s.id && d.proofBy.message() != AppendEntriesResponse && m.missing.byDesign(ShowsPersist) {
 			b.Message = sprintf("the log of server %s ends at %d after a restart; as leader it had counted its own copy of %s",
 				m.Name(s.id), m.written(c.LastIndex), m.TipText(d.proof))
 			b.Help = "a leader may count its own copy only when that is persisted (thesis §10.2.1)"
@@ -342,5 +300,5 @@ func (m *Machine) mayBeRemoved(s *server, since Ref) bool {
 		}
 	}
 	// A configuration that was applied but is not shown yet may lack s, too.
-	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.configAppliedAt > s.lastLine })
+	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.voters.appliedAt > s.lines.last })
 }

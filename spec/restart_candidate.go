@@ -28,13 +28,9 @@ func (o *offered) outranks(index, term uint64) bool {
 
 // noteLogVotedFor records the log for which s grants a vote. If several requests may have led to the vote, it takes the least up to date.
 func (m *Machine) noteLogVotedFor(s *server, vote *Message) {
-	candidate := m.server(vote.To)
-	for int(s.id) >= len(candidate.logsOfferedTo) {
-		candidate.logsOfferedTo = append(candidate.logsOfferedTo, offered{})
-	}
-	o := &candidate.logsOfferedTo[s.id]
-	for i := range s.voteRequests.of {
-		r := &s.voteRequests.of[i]
+	o := m.server(vote.To).campaigns.votedLog(s.id)
+	for i := range s.received.fromCandidates.of {
+		r := &s.received.fromCandidates.of[i]
 		answered := r.is(RequestVoteRequest, vote.To, vote.Term) && m.mayGrant(s, r)
 		if answered && (o.term != vote.Term || o.outranks(r.LogIndex, r.LogTerm)) {
 			*o = offered{vote.Term, r.LogIndex, r.LogTerm, m.by}
@@ -51,15 +47,15 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 	l, one := s.logs.one()
 	crashedInTerm := s.disk.crashedIn >= term
 	logIsKnown := one && l.isFullyKnown()
-	if !crashedInTerm || !logIsKnown || s.hasUnseenAnswers { // votes without a line may replace those that are void
+	if !crashedInTerm || !logIsKnown || s.unseen.answers { // votes without a line may replace those that are void
 		return
 	}
 	withPresentLog := &request{Message: Message{Has: logPlace, LogIndex: l.End, LogTerm: m.lastTerm(l)}}
-	mayVoteAgainUnseen := m.reading != NothingMissing || m.Group.Apart
-	validVotes := s.granted
+	mayVoteAgainUnseen := m.missing.anyLine || m.missing.order
+	validVotes := s.tally.granted
 	var voidVote *offered // one that was given for a log which s has lost
-	for id := range s.logsOfferedTo {
-		o := &s.logsOfferedTo[id]
+	for id := range s.campaigns.votedLogs {
+		o := &s.campaigns.votedLogs[id]
 		isCounted := o.term == term && validVotes.Has(ID(id))
 		isLost := isCounted && o.lastIndex > 0 && o.outranks(withPresentLog.LogIndex, withPresentLog.LogTerm)
 		if isLost && !(mayVoteAgainUnseen && m.mayGrant(m.server(ID(id)), withPresentLog)) {
@@ -73,7 +69,7 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
 			m.Name(s.id), term, m.logText(l), m.Name(voidVote.by.server()), lost)
 		m.because(b, voidVote.by, "votes for a log that ends at "+lost)
-		m.Because(b, s.startedAt, s.id, "restarts")
+		m.Because(b, s.lines.start, s.id, "restarts")
 		b.Allowed = sprintf("a new election in term %d", term+1)
 		b.Help = storeBeforeAsking
 		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm, FieldLastIndex)
@@ -84,22 +80,19 @@ const storeBeforeAsking = "send requests for votes only after the new term is on
 
 // checkWinsOnce checks that s has not won its term before a restart.
 func (m *Machine) checkWinsOnce(s *server) {
-	if !s.term.exact() || m.Group.Shows&ShowsSends == 0 {
+	if !s.term.exact() || m.missing.byDesign(ShowsSends) {
 		return
 	}
 	d, term := &s.disk, s.term.Lo.N
 	i := slices.IndexFunc(d.wins, func(win Bound) bool { return win.N == term })
-	if i < 0 { // its first win of this term
-		d.wins = append(d.wins[max(0, len(d.wins)+1-maxWins):], Bound{term, m.by})
-	}
 	if d.crashedIn < term || m.Group.Servers() == 1 { // nobody has seen what a lone server has lost
 		return
 	}
-	if b := m.breaks(termWonOnce, s, Is(i < 0 || d.wins[i].By.Ref > s.startedAt)); b != nil {
+	if b := m.breaks(termWonOnce, s, Is(i < 0 || d.wins[i].By.Ref > s.lines.start)); b != nil {
 		b.Message = sprintf("server %s became Leader of term %d a second time; it has forgotten the first in a crash, and may now write other entries with the same index and term",
 			m.Name(s.id), term)
 		m.because(b, d.wins[i].By, sprintf("term %d", term))
-		m.Because(b, s.startedAt, s.id, "restarts")
+		m.Because(b, s.lines.start, s.id, "restarts")
 		b.Allowed = sprintf("a new election in term %d", term+1)
 		b.Help = storeBeforeAsking
 		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm)
@@ -109,28 +102,28 @@ func (m *Machine) checkWinsOnce(s *server) {
 // noteEarlyRequest records that a request for votes has arrived, although its sender s may not have stored the term.
 func (m *Machine) noteEarlyRequest(s *server, term uint64) {
 	s.disk.askedTerm.raise(term, m.by)
-	if m.canJudgeLoss(s, term) && !s.storedTermUnknown && !m.Group.Apart { // the request has outlived a crash
-		m.checkKeepsAskedTerm(s, s.term.Lo.N)
+	if m.canJudgeLoss(s, term) && !s.term.isUnread && !m.missing.order { // the request has outlived a crash
+		m.noteForgottenTerm(s, s.term.Lo.N)
 	}
 }
 
-// checkKeepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
-func (m *Machine) checkKeepsAskedTerm(s *server, term uint64) {
+// noteForgottenTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
+func (m *Machine) noteForgottenTerm(s *server, term uint64) {
 	if asked := s.disk.askedTerm; term < asked.N && term >= s.disk.term.N {
 		m.noteHazard("forgotten-term", "server %s has forgotten term %d in a crash, although its request for votes in that term has reached %s",
 			m.Name(s.id), asked.N, m.Name(asked.By.server()))
-		s.disk.askedTerm = Bound{}
+		s.disk.dropAskedTerm()
 	}
 }
 
-// judgeUnsentVote checks a vote at its arrival, because its sending has no line; see [Profile.VoteAnswersUnsent]. The voter
+// replayUnsentVote checks a vote at its arrival, because its sending has no line; see [Profile.VoteAnswersUnsent]. The voter
 // has decided at some time since the request came, so its log must have been ahead both then and now.
-func (m *Machine) judgeUnsentVote(vote *Message) {
+func (m *Machine) replayUnsentVote(vote *Message) {
 	voter := m.server(vote.From)
-	r := voter.voteRequests.last(RequestVoteRequest, vote.To, vote.Term)
+	r := voter.received.fromCandidates.last(RequestVoteRequest, vote.To, vote.Term)
 	wasAhead := r != nil && r.wasBehindOnArrival
 	mayHaveLostEntries := voter.disk.crashedIn >= vote.Term
 	if wasAhead && !mayHaveLostEntries && !voter.askedUnseen(vote.Term) {
-		m.checkVotesUpToDate(voter, r, UpToDate, "its vote")
+		m.handleRequestVoteRequest(voter, grant{form: remoteVote, offer: r})
 	}
 }

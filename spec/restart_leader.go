@@ -4,23 +4,25 @@ package spec
 // others cannot tell its crash from a pause. The safety proof of formal/core/Core.tla does not cover this step, so the report names it as
 // an assumption.
 
-// tryResuming reports whether s takes up its leadership in its first step after a restart, and replays that.
-func (m *Machine) tryResuming(s *server, c *State) bool {
+// mayResume reports whether s takes up its leadership in its first step after a restart.
+func (m *Machine) mayResume(s *server, c *State) bool {
 	term := c.CurrentTerm
 	ofTerm := m.entriesOfTerm(term)
 	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(ofTerm.End, ofTerm.Low) // all that any line has shown
-	hasJustRestarted := s.lastLine == s.startedAt
+	hasJustRestarted := s.lines.last == s.lines.start
 	isItsTerm := ofTerm.Leader == s.id && s.term.Lo.N <= term
-	if !hasJustRestarted || !isItsTerm || !hasKeptEntries {
-		return false
-	}
+	return hasJustRestarted && isItsTerm && hasKeptEntries
+}
+
+// resume makes s the leader of its term again, without an election.
+func (m *Machine) resume(s *server, term uint64) {
 	m.noteAssumption("leader-resumes")
-	s.resignedTerm = 0
-	s.become(Leader, m.by)
-	s.allowAppendsIn(term)
-	s.useAnswersOf(term)
-	s.matchOf(s.id).upTo(Any, m.by)      // it counts its own log without a message
-	for _, follower := range m.servers { // each acknowledges what it has again, without a new state
+	s.led.resume()
+	s.role.become(Leader, m.by)
+	s.logs.allowAppendsIn(term)
+	s.tally.use(term)
+	s.tally.matchOf(s.id).upTo(Any, m.by) // it counts its own log without a message
+	for _, follower := range m.servers {  // each acknowledges what it has again, without a new state
 		switch {
 		case follower == nil: // an unused id
 		case follower.stored.Has&HasLastIndex != 0: // its states show its disk, so only that counts
@@ -29,5 +31,4 @@ func (m *Machine) tryResuming(s *server, c *State) bool {
 			m.implyAck(follower, m.action, term)
 		}
 	}
-	return true
 }

@@ -46,3 +46,11 @@ func (t Truth) unless(unseen bool) Truth {
 	}
 	return t
 }
+
+// ifKnown is Unknown unless the trace shows what t was decided by.
+func (t Truth) ifKnown(isShown bool) Truth {
+	if !isShown {
+		return Unknown
+	}
+	return t
+}

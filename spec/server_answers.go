@@ -25,19 +25,67 @@ func (a *answers) matchOf(id ID) *Range {
 	return &a.match[id]
 }
 
+// acknowledged returns the range of the index that a server has acknowledged.
+func (a *answers) acknowledged(id ID) Range {
+	if int(id) >= len(a.match) {
+		return Range{}
+	}
+	return a.match[id]
+}
+
+// voters returns who may have voted. A vote is for the whole log, so the index does not matter.
+func (a *answers) voters(uint64) Set { return a.granted }
+
+// tally holds the answers to a server in its current term, and those for other terms.
+type tally struct {
+	answers
+	later    answers // in a term that it may yet enter
+	termless Set     // who has voted for it since its last win, on a line without a term
+}
+
+// clear drops the answers of all terms.
+func (t *tally) clear() {
+	t.reset(0)
+	t.later.reset(0)
+}
+
+// beginWithoutVotes begins the election of a term in which not even the candidate has voted yet.
+func (t *tally) beginWithoutVotes(term uint64) { t.granted, t.answersTerm = Set{}, term }
+
+// countTermless takes the votes without a term for votes in the current one. It reports whether there were any.
+func (t *tally) countTermless() bool {
+	voters := t.termless.Members()
+	for _, id := range voters {
+		t.granted.Add(id)
+	}
+	t.termless = Set{}
+	return len(voters) > 0
+}
+
+// use makes the answers in a term the current ones.
+func (t *tally) use(term uint64) {
+	switch term {
+	case t.answersTerm: // they are current already
+	case t.later.answersTerm:
+		t.answers, t.later = t.later, t.answers
+	default:
+		t.reset(term)
+	}
+}
+
 // answersIn returns the answers to s in a term, or nil if s has left that term. Answers for a future term are kept
 // separately.
 func (m *Machine) answersIn(s *server, term uint64) *answers {
 	switch {
-	case term < s.term.Lo.N || term < s.answersTerm:
+	case term < s.term.Lo.N || term < s.tally.answersTerm:
 		return nil
-	case term == s.answersTerm:
-		return &s.answers
+	case term == s.tally.answersTerm:
+		return &s.tally.answers
 	}
 	// A future term goes into s.laterAnswers, so that it does not overwrite the answers of the current one.
-	a := &s.laterAnswers
-	if s.answersTerm < s.term.Lo.N || s.answersTerm == 0 { // the old answers are no longer needed
-		a = &s.answers
+	a := &s.tally.later
+	if s.tally.answersTerm < s.term.Lo.N || s.tally.answersTerm == 0 { // the old answers are no longer needed
+		a = &s.tally.answers
 	}
 	if term < a.answersTerm { // there is room for only one future term, the highest
 		return nil
@@ -49,15 +97,4 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 		a.matchOf(s.id).upTo(Any, m.by)
 	}
 	return a
-}
-
-// useAnswersOf makes the answers in a term the current ones.
-func (s *server) useAnswersOf(term uint64) {
-	switch term {
-	case s.answersTerm: // they are current already
-	case s.laterAnswers.answersTerm:
-		s.answers, s.laterAnswers = s.laterAnswers, s.answers
-	default:
-		s.reset(term)
-	}
 }

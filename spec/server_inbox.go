@@ -88,3 +88,45 @@ func (b *inbox) last(kind MessageType, from ID, term uint64) (newest *request) {
 	}
 	return newest
 }
+
+// dropIf removes the requests that no longer matter.
+func (b *inbox) dropIf(isSpent func(*request) bool) {
+	n := 0
+	for i := range b.of {
+		if r := &b.of[i]; !isSpent(r) {
+			b.of[n] = *r
+			n++
+		}
+	}
+	b.of = b.of[:n]
+}
+
+// mailbox holds the messages that lines show a server receiving.
+type mailbox struct {
+	fromLeaders, fromCandidates inbox
+	highestTerm                 Bound // in any of them
+
+	// chunksTerm is the highest term in which a leader has begun to send it a snapshot. Only the first chunk has a line.
+	chunksTerm Bound
+	owesAnswer bool // it has sent nothing since it received an AppendEntries; only with [Group.Implied]
+}
+
+// clear drops the messages, as a crash does.
+func (r *mailbox) clear() {
+	r.fromLeaders.clear()
+	r.fromCandidates.clear()
+	r.highestTerm = Bound{}
+}
+
+// allowAnyTerm takes a message whose term is not shown.
+func (r *mailbox) allowAnyTerm(by Mark) { r.highestTerm = Bound{Any, by} }
+
+// followAnswers notes whether a step of the server leaves an AppendEntries unanswered.
+func (r *mailbox) followAnswers(a *Action) {
+	switch {
+	case a.Kind == Receive && a.Message.Type == AppendEntriesRequest:
+		r.owesAnswer = true
+	case a.Kind == Send:
+		r.owesAnswer = false
+	}
+}

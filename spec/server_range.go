@@ -1,7 +1,7 @@
 package spec
 
-// This file defines the types for a variable whose value is only partly known: a range of numbers, a set of roles, a set of votes.
-// Each remembers the line that set it, so that a finding can cite that line.
+// This file defines the type for a variable whose value is only partly known: a range of numbers.
+// Each end remembers the line that set it, so that a finding can cite that line.
 
 // Any is the upper bound of an unknown number. A commit index that no line has shown is between 0 and Any.
 const Any = ^uint64(0)
@@ -100,33 +100,15 @@ func (r *Range) set(n uint64, by Mark) {
 	}
 }
 
-// Roles is a set of roles, one bit for each.
-type Roles uint8
+// between lets the number be anything from lo to hi.
+func (r *Range) between(lo, hi uint64, by Mark) { *r = Range{Bound{lo, by}, Bound{hi, by}} }
 
-const everyRole Roles = 1<<Follower | 1<<PreCandidate | 1<<Candidate | 1<<Leader
+// forget lets it be any number.
+func (r *Range) forget() { *r = unbounded }
 
-func only(r Role) Roles          { return 1 << (r & 7) } // the mask saves a check for overflow
-func (rs Roles) has(r Role) bool { return rs&only(r) != 0 }
+// settle rules out that the number has risen since a line showed it.
+func (r *Range) settle() { r.Hi = r.Lo }
 
-// Votes holds the possible values of votedFor in the current term. {Nil, 2} means that the server has not voted, or
-// has voted for 2.
-type Votes struct {
-	Any bool // it may have voted for anybody
-	Of  Set  // otherwise the candidates; [Nil] means no vote
-	By  Mark
-}
-
-func votedFor(id ID, by Mark) Votes { return Votes{Of: SetOf(id), By: by} }
-
-func (v *Votes) may(id ID) bool { return v.Any || v.Of.Has(id) }
-
-// one returns the vote if only one is possible.
-func (v *Votes) one() (id ID, known bool) {
-	if v.Any {
-		return Nil, false
-	}
-	return v.Of.one()
-}
-
-// is reports whether id is the only possible vote. It is a shortcut, and false for an id of 64 or more.
-func (v *Votes) is(id ID) bool { return !v.Any && v.Of == Set{low: 1 << id} }
+// floorAt and capAt move one end of r, in either direction.
+func (r *Range) floorAt(lo Bound) { r.Lo = lo }
+func (r *Range) capAt(hi Bound)   { r.Hi = hi }

@@ -31,10 +31,10 @@ func (s *server) checkVariables() error {
 		s.applied.check("applied"),
 		s.snapshot.covers.check("snapshot.covers"),
 		s.logs.check("logs"),
-		relation(s.roles != 0, "some role is possible"),
+		relation(s.role.possible != 0, "some role is possible"),
 		relation(s.vote.Any || s.vote.Of != Set{}, "some vote is possible, if only Nil"),
-		relation(s.configs[beforeLine] == s.config(), "two configurations are in force only during a line"),
-		relation(s.restartedAt <= s.startedAt, "a restart that is assumed counts as a start"),
+		relation(s.voters.configs[beforeLine] == s.config(), "two configurations are in force only during a line"),
+		relation(s.lines.assumedStart <= s.lines.start, "a restart that is assumed counts as a start"),
 		relation(!s.snapshot.loading || s.snapshot.by.Ref != 0, "only a snapshot that a line has installed is being loaded"),
 	)
 }
@@ -44,11 +44,11 @@ func (s *server) checkMessages() error {
 	fromCandidate := func(r request) bool { return r.Type == RequestVoteRequest || r.Type == PreVoteRequest }
 	notFromCandidate := func(r request) bool { return !fromCandidate(r) }
 	errs := []error{
-		relation(max(len(s.leaderRequests.of), len(s.voteRequests.of)) <= maxRequests, "an inbox is bounded"),
-		relation(!slices.ContainsFunc(s.leaderRequests.of, fromCandidate), "requests holds only those of leaders"),
-		relation(!slices.ContainsFunc(s.voteRequests.of, notFromCandidate), "asked holds only those of candidates"),
+		relation(max(len(s.received.fromLeaders.of), len(s.received.fromCandidates.of)) <= maxRequests, "an inbox is bounded"),
+		relation(!slices.ContainsFunc(s.received.fromLeaders.of, fromCandidate), "requests holds only those of leaders"),
+		relation(!slices.ContainsFunc(s.received.fromCandidates.of, notFromCandidate), "asked holds only those of candidates"),
 	}
-	for _, acknowledged := range slices.Concat(s.match, s.laterAnswers.match) {
+	for _, acknowledged := range slices.Concat(s.tally.match, s.tally.later.match) {
 		errs = append(errs, acknowledged.check("match"))
 	}
 	return errors.Join(errs...)

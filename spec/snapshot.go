@@ -6,42 +6,11 @@ package spec
 // A leader's snapshot goes through three steps. It is offered when its request arrives; see snapshot_received.go. It is installed on
 // the line that says so. And it is loaded some time later: until then, lines may still show the old log.
 
-// snapshot is what is known of the snapshots of one server.
-type snapshot struct {
-	covers        Range   // the last index that its snapshot covers
-	image         image   // its hash, if shown
-	lastReceived  request // the last one that a leader has sent it; kind NoMessage if none
-	allReceived   offers  // all that leaders have sent it
-	pendingIndex  Bound   // the highest index of a snapshot that it has received, and may load at any time
-	tip           Tip     // the last entry of the one that it installed last
-	oldLogEnd     Tip     // the end of the log that it was installed over; Index 0 if that is not known
-	oldLogBy      Mark    // the line that showed that log
-	by            Mark    // the line that installed the snapshot
-	oldLogChecked bool    // [Machine.checkDiscardsOldLog] has run for it
-	loading       bool    // no line has shown the log since, so the server may still have the one that ends with oldLogEnd
-
-	noneOfItsOwn bool // its only start was with an empty disk, and it has taken none since
-}
-
-// mayHaveArrived reports whether a leader may have sent the server a snapshot.
-func (sn *snapshot) mayHaveArrived() bool {
-	return len(sn.allReceived.of) > 0 || sn.allReceived.unlisted != 0 || sn.by.Ref != 0
-}
-
-// image is the hash of a snapshot. Two snapshots of one index may differ only in encoding; then vague is set and the
-// hash is not compared.
-type image struct {
-	index, hash uint64
-	by          Mark
-	vague       bool
-}
-
 // takeSnapshot replays a server taking a snapshot of its own state.
 func (m *Machine) takeSnapshot(s *server, a *Action) {
-	s.snapshot.noneOfItsOwn = false
 	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
 	if a.Index <= s.applied.Hi.N || m.Group.Profile.AppliesCommandsOnly {
-		m.checkRestsOnCommit(s, a.Index, SnapshotCommitted)
+		m.claimRestsOnCommit(s, a.Index, SnapshotCommitted)
 		m.checkSkippedCommand(s, a.Index, SnapshotCommitted, "takes a snapshot up to %d")
 	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
 		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d",
@@ -56,12 +25,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	if namesEntry && !m.lineHasFinding { // State Machine Safety compares the entry
 		m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
 	}
-	if a.HasHash {
-		was := s.snapshot.image
-		isAmbiguous := was.index == a.Index && (was.vague || was.hash != a.Hash)
-		s.snapshot.image = image{index: a.Index, hash: a.Hash, by: m.by, vague: isAmbiguous}
-	}
-	s.snapshot.covers.set(max(a.Index, s.snapshot.covers.Lo.N), m.by)
+	s.snapshot.take(a, m.by)
 }
 
 // claimSnapshot checks the snapshot index and term that a line shows.
@@ -83,13 +47,13 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		term = r.LogTerm
 	}
 	if index == 0 { // the offer does not show it either
-		s.logs = anyLog(m.by)
-		s.applied = unbounded
+		s.logs.forget(m.by)
+		s.applied.forget()
 		return
 	}
 	m.checkKeepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
 	if m.lineHasFinding { // go on from its index, so that later lines do not repeat it
-		s.applied = exactly(index, m.by)
+		s.applied.between(index, index, m.by)
 	}
 	m.checkInstallsFresh(s, r, index)
 	m.checkInstallsOffered(s, index, term)
@@ -103,10 +67,9 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	m.installIntoLogs(s, t)
 	s.commit.upTo(index, m.by)
 	s.allowLoading(index, m.by)
-	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
-	s.snapshot.lastReceived = request{}
-	s.configs[onLine], s.configIndex = 0, 0 // the snapshot brings its own configuration, which may be the same
-	s.unexplainedConfig = Mark{}
+	s.snapshot.adopt(index, a, m.by)
+	s.voters.loseTrack() // the snapshot brings its own configuration, which may be the same
+	s.voters.stopWaiting()
 }
 
 // offerOf returns the request that brought the snapshot up to an index, which is 0 if it is not shown. That is the last
@@ -116,11 +79,11 @@ func (s *server) offerOf(index uint64) *request {
 	if last.Type == NoMessage || last.Term >= s.term.Lo.N {
 		return last
 	}
-	if s.hasUnseenRequests {
+	if s.unseen.requests {
 		return &request{}
 	}
-	for i := range s.leaderRequests.of {
-		r := &s.leaderRequests.of[i]
+	for i := range s.received.fromLeaders.of {
+		r := &s.received.fromLeaders.of[i]
 		mayEndThere := index == 0 || r.LogIndex == 0 || r.end() == index
 		if r.Type == InstallSnapshotRequest && r.Term >= s.term.Lo.N && mayEndThere {
 			return r
@@ -140,12 +103,7 @@ func (s *server) allowLoading(index uint64, by Mark) {
 
 // installIntoLogs sets the logs of s to those that it may have with a snapshot that ends with t, and checks that no committed entry is lost.
 func (m *Machine) installIntoLogs(s *server, t Tip) {
-	sn := &s.snapshot
-	sn.tip = t
-	sn.oldLogEnd = m.replaced(&s.logs, t)
-	sn.oldLogBy = s.logs.by
-	sn.by = m.by
-	sn.oldLogChecked = false
+	s.snapshot.install(t, m.replaced(&s.logs, t), s.logs.by, m.by)
 	after := Logs{by: m.by, any: s.logs.any}
 	keepsCommitted := Unknown
 	if !after.any {
@@ -171,8 +129,10 @@ func (m *Machine) installIntoLogs(s *server, t Tip) {
 		m.finish(b, sprintf("installs a snapshot up to %d", m.written(t.Index)), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
 	}
 	// The old log may show again, unless this line shows the new one or its write, or has a finding.
-	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.lineHasFinding
-	s.logs = after
+	if m.action.After.Has&HasLastIndex != 0 || m.action.Flags&Durable != 0 || m.lineHasFinding {
+		s.snapshot.endLoading()
+	}
+	s.logs.replaceBy(after)
 	m.allowLogsOnDisk(s)
 }
 
@@ -182,8 +142,10 @@ func (m *Machine) updateLoading(s *server, index, term uint64) {
 	sn := &s.snapshot
 	oldTerm, _ := m.Lineage.Term(sn.oldLogEnd)
 	showsOldLog := index == sn.oldLogEnd.Index && (term == 0 || term == oldTerm)
-	loaded := s.commit.Lo.N >= sn.tip.Index || s.startedAt >= sn.by.Ref
-	sn.loading = sn.loading && showsOldLog && !loaded
+	loaded := s.commit.Lo.N >= sn.tip.Index || s.lines.start >= sn.by.Ref
+	if loaded || !showsOldLog {
+		sn.endLoading()
+	}
 }
 
 // replaced returns the end of the log that the snapshot at t replaces, or the zero Tip if that is not certain.
@@ -203,7 +165,7 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 // checkInstallsFresh checks that a snapshot does not come from an older term.
 func (m *Machine) checkInstallsFresh(s *server, r *request, index uint64) {
 	// The snapshot may have come with another request than r.
-	otherRequest := r.LogIndex != 0 && r.end() != index || m.Group.Shows&ShowsReceives == 0
+	otherRequest := r.LogIndex != 0 && r.end() != index || m.missing.byDesign(ShowsReceives)
 	if r.Has&MsgTerm == 0 || otherRequest {
 		return
 	}
@@ -233,7 +195,6 @@ func (m *Machine) checkInstallsWhole(s *server, r *request, a *Action, index uin
 		m.becauseSent(b, r)
 		m.finish(b, sprintf("installs a snapshot up to %d", m.written(index)), FieldSnapshotIndex, FieldEntryHash)
 	}
-	s.snapshot.image = image{index, a.Hash, m.by, false}
 }
 
 // becauseInstalled improves the message for a leader that sends an entry which contradicts a snapshot it has
@@ -254,6 +215,15 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	}
 }
 
+// claimFirstIndex takes the index at which a line shows the log of s to begin; 0 if it is not shown.
+func (m *Machine) claimFirstIndex(s *server, first uint64, rule *Rule) {
+	m.checkBeginsAt(s, first, rule)
+	if sn := &s.snapshot; sn.oldLogEnd.Index != 0 && !sn.oldLogChecked && first != 0 {
+		m.checkDiscardsOldLog(s, first)
+		sn.noteOldLogChecked()
+	}
+}
+
 // checkBeginsAt checks that the snapshot of s covers everything before the first index of its log.
 func (m *Machine) checkBeginsAt(s *server, first uint64, rule *Rule) {
 	covers := s.snapshot.covers
@@ -267,14 +237,13 @@ func (m *Machine) checkBeginsAt(s *server, first uint64, rule *Rule) {
 		b.Allowed = sprintf("a log that begins at %d or earlier", m.written(taken+1))
 		m.finish(b, sprintf("has a log that begins at %d", m.written(first)), FieldEntryIndex, FieldSnapshotIndex)
 	}
-	m.checkDiscardsOldLog(s, first)
 }
 
 // hasNoSnapshot reports whether s has started without a snapshot, and has neither taken nor received one since.
 func (m *Machine) hasNoSnapshot(s *server) bool {
 	sn := &s.snapshot
-	mayBeOffered := len(sn.allReceived.of) > 0 || sn.allReceived.unlisted != 0 || s.hasUnseenRequests
-	allAreShown := m.believes(ShowsSnapshots|ShowsReceives) && m.Group.Profile.BootstrapTerm == 0
+	mayBeOffered := len(sn.allReceived.of) > 0 || sn.allReceived.unlisted != 0 || s.unseen.requests
+	allAreShown := !m.missing.linesOf(ShowsSnapshots|ShowsReceives) && m.Group.Profile.BootstrapTerm == 0
 	noneWasShown := sn.covers.Lo.N == 0 && sn.covers.open()
 	noneHasArrived := allAreShown && !mayBeOffered
 	return sn.noneOfItsOwn && noneWasShown && noneHasArrived
@@ -284,9 +253,6 @@ func (m *Machine) hasNoSnapshot(s *server) bool {
 // first index.
 func (m *Machine) checkDiscardsOldLog(s *server, first uint64) {
 	sn := &s.snapshot
-	if sn.oldLogEnd.Index == 0 || sn.oldLogChecked || first == 0 { // the old log is unknown, it has been checked, or first is not shown
-		return
-	}
 	lastCovered := min(sn.oldLogEnd.Index, sn.tip.Index) // the last old entry that the snapshot covers
 	truth := m.Lineage.Same(sn.oldLogEnd, sn.tip, lastCovered)
 	if first > lastCovered { // the old entries are gone
@@ -302,5 +268,4 @@ func (m *Machine) checkDiscardsOldLog(s *server, first uint64) {
 		b.Fields = []Field{FieldEntryIndex, FieldSnapshotIndex}
 		m.finish(b, sprintf("keeps its log from %d on", m.written(first)))
 	}
-	sn.oldLogChecked = true
 }

@@ -32,14 +32,6 @@ func (o *offers) add(msg *Message) {
 	}
 }
 
-// markOffersComplete notes that the list is complete from here on: s has no unseen request left that could bring a snapshot.
-func (s *server) markOffersComplete() {
-	if o := &s.snapshot.allReceived; !o.complete {
-		o.complete = true
-		o.unlisted = max(o.unlisted, s.snapshot.pendingIndex.N)
-	}
-}
-
 // wasOffered reports whether s has received a snapshot that ends with index@term. Term 0 is unknown.
 func (m *Machine) wasOffered(s *server, index, term uint64) Truth {
 	o := &s.snapshot.allReceived
@@ -48,14 +40,14 @@ func (m *Machine) wasOffered(s *server, index, term uint64) Truth {
 		return e.index == index && (e.term == term || termIsUnknown)
 	}
 	mayBeUnlisted := !o.complete || index <= o.unlisted
-	mayLackLine := s.hasUnseenRequests || !m.seesReceipts() || m.electionsOnly()
+	mayLackLine := s.unseen.requests || m.missing.wholeMessages || m.electionsOnly()
 	unseen := mayBeUnlisted || mayLackLine
 	return Is(slices.ContainsFunc(o.of, same)).unless(unseen)
 }
 
 // checkInstallsOffered checks that the snapshot which s installs has come from a leader. It may also load one of its own.
 func (m *Machine) checkInstallsOffered(s *server, index, term uint64) {
-	mayBeOwn := index <= max(s.commit.Lo.N, s.commitBeforeRestart) && s.snapshot.covers.reaches(index) != Fails
+	mayBeOwn := index <= max(s.commit.Lo.N, s.commit.beforeRestart) && s.snapshot.covers.reaches(index) != Fails
 	b := m.breaks(snapshotWasSent, s, m.wasOffered(s, index, term).unless(mayBeOwn))
 	if b == nil {
 		return
@@ -76,7 +68,7 @@ func (m *Machine) checkInstallsOffered(s *server, index, term uint64) {
 // leader's snapshot before it moves its commit index, and a restart may leave the commit index behind its own.
 func (m *Machine) checkCoversCommitted(s *server, index uint64) {
 	mayBeOffered := !m.lineIsState && m.wasOffered(s, index, 0) != Fails // for a state, see [Machine.mayHaveLoadedSnapshot]
-	if index <= s.commitBeforeRestart || m.mayHaveForgottenCommit(s, index) || mayBeOffered {
+	if index <= s.commit.beforeRestart || m.mayHaveForgottenCommit(s, index) || mayBeOffered {
 		return
 	}
 	if m.mayBeCommitted(s, index) == Fails {

@@ -9,23 +9,23 @@ package spec
 // takeCall handles one message of a call. Package replay passes only a leader's request, a granted vote or an acknowledgement.
 func (m *Machine) takeCall(msg *Message) {
 	if msg.Type == AppendEntriesRequest {
-		m.checkClaimToLead(m.server(msg.From), msg)
+		m.takeRequestOfLeader(m.server(msg.From), msg)
 	} else {
 		m.countReply(msg)
 	}
 }
 
-// checkClaimToLead checks that the sender of a leader's request can have won its term by now.
-func (m *Machine) checkClaimToLead(s *server, request *Message) {
+// takeRequestOfLeader checks that the sender of a leader's request can have won its term by now.
+func (m *Machine) takeRequestOfLeader(s *server, request *Message) {
 	leader := m.leaderOf(request.Term)
-	if leader == s.id || !m.isOrderedRun() { // s has won, or its votes need not be on earlier lines
+	if leader == s.id || m.missing.causes { // s has won, or its votes need not be on earlier lines
 		return
 	}
 	m.stateBefore = m.State(s.id) // a finding prints this state, and no step has set it for a call
 	if leader != Nil {            // Election Safety reports it
 		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: request.Term})
-	} else if m.believes(ShowsVote) {
-		m.checkSenderHasWon(s, s, request) // s stands for the receiver too, so that its own voters are counted
+	} else if !m.missing.linesOf(ShowsVote) {
+		m.inferSendersWin(s, s, request) // s stands for the receiver too, so that its own voters are counted
 	}
 	if leader != Nil || len(m.Breaches) > 0 { // another server leads, or s lacks the votes
 		m.usurpedTerm = request.Term
@@ -36,7 +36,7 @@ func (m *Machine) checkClaimToLead(s *server, request *Message) {
 // follower cannot tell a usurper from its leader, so only the usurper is at fault.
 func (m *Machine) allowFollowingUsurper(s *server, c *State) {
 	if c.CurrentTerm == m.usurpedTerm && m.usurpedTerm != 0 && c.Role == Follower {
-		s.logs = anyLog(m.by)
+		s.logs.forget(m.by)
 		s.commit.upTo(c.CommitIndex, m.by)
 		m.runBefore = Run{} // so its entries are not compared with those that the true leader has shown
 	}
@@ -55,14 +55,14 @@ func (m *Machine) countReply(reply *Message) {
 	}
 	if reply.Type == RequestVoteResponse {
 		if !received.granted.Has(sender.id) {
-			sender.hasAnsweredAhead = true
+			sender.lines.showAnswerAhead()
 		}
-		received.granted.Add(sender.id)
+		m.handleRequestVoteResponse(m.server(reply.To), sender.id, reply.Term)
 		return
 	}
-	match := received.matchOf(sender.id)
+	match := received.acknowledged(sender.id)
 	if reply.Match > sender.logs.lastShown().End || reply.Match > match.Hi.N {
-		sender.hasAnsweredAhead = true
+		sender.lines.showAnswerAhead()
 	}
-	match.upTo(reply.Match, m.by)
+	m.handleAppendEntriesResponse(m.server(reply.To), sender.id, reply.Term, reply.Match)
 }

@@ -16,6 +16,8 @@ type campaignTerms struct {
 	isKnown bool   // the list goes back to the server's first line, because that was a state
 }
 
+func (c *campaignTerms) beginList() { c.isKnown = true }
+
 func (c *campaignTerms) add(term uint64) {
 	if slices.Contains(c.terms, term) {
 		return
@@ -26,21 +28,16 @@ func (c *campaignTerms) add(term uint64) {
 	}
 }
 
-// seesCauses reports whether the line is a state, and all steps before it have had their lines.
-func (m *Machine) seesCauses() bool {
-	return m.lineIsState && m.isOrderedRun()
-}
-
 // hasNotCampaigned reports whether s cannot have asked for votes in a term.
 func (m *Machine) hasNotCampaigned(s *server, term uint64) bool {
-	c := &s.campaignTerms
-	wouldBeListed := m.seesCauses() && c.isKnown && term >= c.since
+	c := &s.campaigns.terms
+	wouldBeListed := !m.missing.causesOfState && c.isKnown && term >= c.since
 	return wouldBeListed && !slices.Contains(c.terms, term)
 }
 
-// checkVotesByShownLog checks that a new vote in the state c is for a candidate whose log is up to date (Raft §5.4.1). The step may
+// replayVoteByShownLog checks that a new vote in the state c is for a candidate whose log is up to date (Raft §5.4.1). The step may
 // also have changed the log of s, before or after the vote. So the vote is wrong only if both logs are ahead of the candidate's.
-func (m *Machine) checkVotesByShownLog(s *server, c *State) {
+func (m *Machine) replayVoteByShownLog(s *server, c *State) {
 	isNewVote := c.CurrentTerm > s.term.Lo.N || s.vote.is(Nil)
 	isReadFromDisk := m.by.kind() == Restart
 	// A vote for the term's leader decides nothing, and some programs note their leader in that way.
@@ -48,12 +45,12 @@ func (m *Machine) checkVotesByShownLog(s *server, c *State) {
 		return
 	}
 	logAfter := offered{lastIndex: c.LastIndex, lastTerm: c.lastTerm()}
-	if offer := m.server(c.VotedFor).offeredIn(c.CurrentTerm); offer != nil && logAfter.outranks(offer.lastIndex, offer.lastTerm) {
+	if offer := m.server(c.VotedFor).campaigns.offeredIn(c.CurrentTerm); offer != nil && logAfter.outranks(offer.lastIndex, offer.lastTerm) {
 		implied := Message{
 			Type: RequestVoteRequest, Has: logPlace, From: c.VotedFor, To: s.id,
 			Term: offer.term, LogIndex: offer.lastIndex, LogTerm: offer.lastTerm,
 		}
-		m.checkVotesUpToDate(s, &request{Message: implied, by: offer.by}, UpToDate, "its vote") // s still has the log from before the step
+		m.handleRequestVoteRequest(s, grant{form: remoteVote, offer: &request{Message: implied, by: offer.by}}) // s still has the log from before the step
 	}
 }
 
@@ -85,7 +82,7 @@ func (m *Machine) noteCommitTerm(s *server, c *State) {
 		case c.Role == Leader: // a deposed leader has counted late answers, so these entries are committed in its term too
 			first.after = c.CommitIndex
 		case c.CommitIndex <= m.MaxCommit: // another server has committed that much, and may have relayed it
-			s.commitFromVotes = max(s.commitFromVotes, c.CommitIndex)
+			s.commit.noteRelayed(c.CommitIndex)
 			m.noteAssumption("later-commit")
 		}
 	}

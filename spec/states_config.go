@@ -18,8 +18,8 @@ import (
 //
 // Among the configurations of its log, it only moves forwards: [Machine.checkVotersMoveForward] (MovesForward).
 
-// checkProposalsInState checks the configuration entries that leader s has appended since its last state.
-func (m *Machine) checkProposalsInState(s *server, a *Action) {
+// replayProposalsInState checks the configuration entries that leader s has appended since its last state.
+func (m *Machine) replayProposalsInState(s *server, a *Action) {
 	var changes []Entry
 	for _, e := range a.Entries {
 		isNewAndOwn := s.logs.hasOne() && e.Index > s.logs.lastShown().End && e.Term == a.After.CurrentTerm
@@ -32,12 +32,12 @@ func (m *Machine) checkProposalsInState(s *server, a *Action) {
 	}
 	m.endConfigLag(s, Any)
 	// The proposal is judged by the configuration before it, although a win on this line has already taken the new one.
-	s.configs[onLine] = s.configs[beforeLine]
+	s.voters.switchTo(s.voters.configs[beforeLine])
 	if former, until := m.formerVoters(s); former != nil { // the same step may first have committed the previous change with the former voters
-		m.checkCommitsAtLeast(s, min(until, a.After.CommitIndex), nil)
+		m.claimCommitsAtLeast(s, min(until, a.After.CommitIndex), nil)
 	}
 	m.noteSecondChange(s, changes[0].Config)
-	m.checkConfigProposal(s, &Action{Entries: changes})
+	m.proposeConfigs(s, &Action{Entries: changes})
 	for i := range changes {
 		m.noteConfigWritten(s, &changes[i])
 	}
@@ -60,62 +60,58 @@ func (m *Machine) noteSecondChange(s *server, next ConfigID) {
 
 // claimVotersInUse takes the configuration in a state.
 func (m *Machine) claimVotersInUse(s *server, c *State) {
-	starts := s.isOnFirstLine() || m.by.kind() == Restart
-	// At a start, the configuration may come from whoever has started the server.
-	if s.isOnFirstLine() || starts && c.SnapshotIndex == 0 {
-		mayBeNewcomer := s.isOnFirstLine() || s.isJoining || c.LastIndex == 0
-		s.isJoining = mayBeNewcomer && !m.sameVoters(c.Config, m.Group.Voters)
+	used := &s.votersInUse
+	starts := s.isOnFirstLine() || m.by.kind() == Restart || used.config == 0
+	if starts {
+		used.start(m.startsAsNewcomer(s, c))
 	}
 	isFirstLeader := c.Role == Leader && m.Elections == 1 && m.Group.WholeRun
 	if m.firstConfig.config == 0 && isFirstLeader {
-		m.firstConfig = founding{config: cmp.Or(s.configs[beforeLine], c.Config), by: m.by}
+		m.firstConfig = founding{config: cmp.Or(s.voters.configs[beforeLine], c.Config), by: m.by}
 	}
 	due, truth := m.dueConfig(s, c)
-	used := &s.votersInUse
-	areNew := !m.sameVoters(used.config, c.Config)
-	switch {
-	case starts || used.config == 0:
-		used.hasChanged, used.upTo = false, 0
-	case areNew:
-		m.checkVotersMoveForward(s, c)
-		m.noteUnshownChange(s, c, truth)
-		used.hasChanged = true
+	if !m.sameVoters(used.config, c.Config) {
+		if !starts {
+			m.checkVotersMoveForward(s, c)
+			m.noteUnshownChange(s, c, truth)
+		}
+		used.change(starts, truth == Fails && m.knowsCommittedVoters(s, c, &due))
 	}
-	if areNew {
-		used.wereTold = used.hasChanged || truth == Fails && m.knowsCommittedVoters(s, c, &due)
-	}
-	s.isJoining = s.isJoining && truth != Holds // it has joined once it uses the due configuration
-	s.configLags = truth == Fails && m.mayLag(s, c, &due)
+	used.compareWithLog(truth, truth == Fails && m.mayLag(s, c, &due))
 	m.checkUsesConfigOfLog(s, c, due, truth)
-	used.config, used.upTo = c.Config, m.inUseUpTo(s, c)
+	used.keep(c.Config, m.inUseUpTo(s, c))
+}
+
+// startsAsNewcomer reports whether s starts with voters that come from whoever has started it, and are not the group's first ones.
+func (m *Machine) startsAsNewcomer(s *server, c *State) bool {
+	wasJoining, hasOtherVoters := s.votersInUse.isJoining, !m.sameVoters(c.Config, m.Group.Voters)
+	switch {
+	case s.isOnFirstLine():
+		return hasOtherVoters
+	case m.by.kind() == Restart && c.SnapshotIndex == 0: // a snapshot has the group's voters
+		return hasOtherVoters && (wasJoining || c.LastIndex == 0)
+	}
+	return wasJoining
 }
 
 // noteUnshownChange records the change that gives leader s the voters in c, if no line shows its entry. That entry is at the end of
 // the log or earlier, which limits what the former voters may commit. isDue comes from [Machine.dueConfig].
 func (m *Machine) noteUnshownChange(s *server, c *State, isDue Truth) {
 	if c.Role == Leader && isDue == Unknown && m.Group.Profile.CountsByFormerConfig {
-		s.lastConfigEntry = configEntry{m.leaderLog(c.CurrentTerm, min(c.LastIndex, m.lastUnshownEntry(c))), c.Config, m.ref, s.id, s.votersInUse.config}
+		s.voters.noteChange(configEntry{m.leaderLog(c.CurrentTerm, min(c.LastIndex, m.lastUnshownEntry(c))), c.Config, m.ref, s.id, s.votersInUse.config})
 	}
-}
-
-// votersInUse is the configuration in the last state of a server.
-type votersInUse struct {
-	config     ConfigID // 0 if unknown
-	upTo       uint64   // see [Machine.inUseUpTo]
-	hasChanged bool     // it has had other voters since its last start
-	wereTold   bool     // these have come from the group, and not from whoever started the server
 }
 
 // checkUsesConfigOfLog checks that the configuration in a state is the last one in its log. With [Profile.ConfigOnApply], it is the last
 // one up to some index between those that s has applied and committed. due and truth come from [Machine.dueConfig].
 func (m *Machine) checkUsesConfigOfLog(s *server, c *State, due configEntry, truth Truth) {
 	// A newcomer gets the group's voters with a snapshot at the latest, and must not lead by others.
-	isNewcomer := s.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
+	isNewcomer := s.votersInUse.isJoining && c.SnapshotIndex <= m.bootstrapEnd && c.Role != Leader
 	switch {
 	case truth == Unknown && !isNewcomer:
 		m.checkVotersHaveSource(s, c)
 	case truth != Fails:
-	case s.configLags, m.awaitsConfigEntry(c), m.knowsCommittedVoters(s, c, &due):
+	case s.votersInUse.lags, m.awaitsConfigEntry(c), m.knowsCommittedVoters(s, c, &due):
 		truth = Holds
 	case isNewcomer && m.keepsStartingVoters(s):
 		truth = Unknown
@@ -135,7 +131,7 @@ func (m *Machine) checkUsesConfigOfLog(s *server, c *State, due configEntry, tru
 // as NATS does.
 func (m *Machine) keepsStartingVoters(s *server) bool {
 	return !s.votersInUse.wereTold ||
-		!m.seesCauses() // it may have been started again, or their entry may stand on a later line
+		m.missing.causesOfState // it may have been started again, or their entry may stand on a later line
 }
 
 // knowsCommittedVoters reports whether s is a joiner that has been told committed voters ahead of its log, as NuRaft's are. A joiner
@@ -145,7 +141,7 @@ func (m *Machine) knowsCommittedVoters(s *server, c *State, due *configEntry) bo
 	return isJoiner && slices.ContainsFunc(m.configEntries, func(e configEntry) bool {
 		setsThem := e.tip.Index > due.tip.Index && m.sameVoters(e.config, c.Config)
 		isCommitted := Is(e.tip.Index <= m.MaxCommit).And(m.committedAnywhere(e.tip))
-		return setsThem && isCommitted.unless(!m.seesCauses()) != Fails
+		return setsThem && isCommitted.unless(m.missing.causesOfState) != Fails
 	})
 }
 
@@ -153,9 +149,9 @@ func (m *Machine) knowsCommittedVoters(s *server, c *State, due *configEntry) bo
 func (m *Machine) checkVotersMoveForward(s *server, c *State) {
 	was, log := s.votersInUse, s.logs.lastShown().Base
 	switch {
-	case !was.hasChanged, !m.believes(ShowsRestart): // after a start, it may load its last voters and then apply its log again
+	case !was.hasChanged, m.missing.linesOf(ShowsRestart): // after a start, it may load its last voters and then apply its log again
 		return
-	case s.isJoining: // its previous voters did not come from its log
+	case s.votersInUse.isJoining: // its previous voters did not come from its log
 		return
 	case m.awaitsConfigEntry(c): // a later entry sets them
 		return
@@ -190,7 +186,7 @@ func (m *Machine) dueConfig(s *server, c *State) (due configEntry, truth Truth) 
 	applied, committed := l.End, l.End
 	if m.Group.Profile.ConfigOnApply {
 		applied = c.AppliedIndex // a snapshot that it has received may still wait to be applied
-		committed = max(applied, c.SnapshotIndex, s.commit.Lo.N, s.formerCommit.N, s.commitBeforeRestart)
+		committed = max(applied, c.SnapshotIndex, s.commit.Lo.N, s.commits.former.N, s.commit.beforeRestart)
 	}
 	return m.configBetween(l.Base, applied, committed, c.Config)
 }
@@ -203,7 +199,7 @@ func (m *Machine) mayLag(s *server, c *State, due *configEntry) bool {
 	}
 	inUseUpTo := m.inUseUpTo(s, c)
 	_, truth := m.configBetween(s.logs.lastShown().Base, max(inUseUpTo, m.bootstrapEnd), c.LastIndex, c.Config)
-	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.configs[beforeLine]
+	mayBeEarlier := truth == Holds || truth == Unknown && c.Config == s.voters.configs[beforeLine]
 	return due.tip.Index > inUseUpTo && mayBeEarlier
 }
 
@@ -230,11 +226,11 @@ func (m *Machine) inUseUpTo(s *server, c *State) uint64 {
 // endConfigLag makes s count majorities by the last configuration in its log, if its previous state lagged behind that entry and its
 // step relies on the log up to an index that includes it. A win or a proposal relies on the whole log, and passes Any.
 func (m *Machine) endConfigLag(s *server, index uint64) {
-	if !s.configLags {
+	if !s.votersInUse.lags {
 		return
 	}
 	if e, has := m.latestConfigEntry(s); has == Holds && e.tip.Index <= index {
-		s.configs[beforeLine] = e.config
+		s.voters.countBy(e.config, s.config())
 	}
 }
 

@@ -7,11 +7,11 @@ package spec
 // state after the restart.
 func (m *Machine) replayHiddenWin(s *server, c *State) {
 	term := c.CurrentTerm
-	if c.lastTerm() != term || m.leaderOf(term) != Nil || m.mayBootstrap(term) || !m.believes(ShowsRestart) {
+	if c.lastTerm() != term || m.leaderOf(term) != Nil || m.mayBootstrap(term) || m.missing.linesOf(ShowsRestart) {
 		return
 	}
 	m.gatherVotes(s, term)
-	hasMajority := s.role == Candidate && s.term.Lo.N == term && m.mayWin(s) != Fails
+	hasMajority := s.role.shown == Candidate && s.term.Lo.N == term && m.mayWin(s) != Fails
 	winsAlone := s.term.Hi.N+1 == term && m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) == Holds
 	if hasMajority || winsAlone {
 		m.becomeLeader(s, &State{Has: HasTerm, CurrentTerm: term})
@@ -20,7 +20,7 @@ func (m *Machine) replayHiddenWin(s *server, c *State) {
 
 // shownAsStored returns the part of the last state of s that counts as stored only because it has no "stored" to say otherwise.
 func (m *Machine) shownAsStored(s *server) State {
-	if s.stored.Has&HasLastIndex != 0 || !m.believes(ShowsRestart) {
+	if s.stored.Has&HasLastIndex != 0 || m.missing.linesOf(ShowsRestart) {
 		return State{}
 	}
 	shown := m.State(s.id)
@@ -48,7 +48,7 @@ func (m *Machine) checkKeepsShown(s *server, c *State) {
 	}
 	if b := m.broken(rule, s); b != nil {
 		b.Message = sprintf("server %s restarted without %s, which its last state shows", m.Name(s.id), lost)
-		m.Because(b, s.lastLine, s.id, "shows "+lost)
+		m.Because(b, s.lines.last, s.id, "shows "+lost)
 		b.Allowed = "a restart with " + lost
 		b.Doubt(`that state was ahead of its disk; then show the disk under "stored"`)
 		b.Fields = []Field{FieldTerm, FieldLastIndex}
@@ -62,7 +62,7 @@ func (m *Machine) losesEntries(was, c *State) bool {
 		return false
 	}
 	if m.leaderOf(c.CurrentTerm) == Nil {
-		return m.seesCauses() // otherwise its win may stand on a later line
+		return !m.missing.causesOfState // otherwise its win may stand on a later line
 	}
 	old, firstLost := Tip{was.LastIndex, m.Lineage.Find(was.LastTerm)}, c.LastIndex+1
 	return m.Lineage.Same(old, m.leaderLog(c.CurrentTerm, firstLost), firstLost) == Holds

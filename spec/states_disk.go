@@ -10,34 +10,43 @@ package spec
 //  2. [Machine.store] replaces s.stored before the step is judged, since the step may count on the write.
 //  3. [Machine.finishDisk] copies the term and the vote to s.disk after the step, which is thus judged by the earlier ones.
 
+// shownDisk is what the states of a server show of its disk.
+type shownDisk struct {
+	State    // in its last state; zero if that shows nothing
+	by       Mark
+	lastVote ballot // the last vote that any state has shown as stored
+}
+
+func (d *shownDisk) show(disk *State, by Mark) { d.State, d.by = *disk, by }
+func (d *shownDisk) showVote(vote ballot)      { d.lastVote = vote }
+func (d *shownDisk) forget()                   { d.State = State{} }
+
 // store records what a line shows to be on the disk of s, and delivers the answers that have waited for it.
 func (m *Machine) store(s *server, disk *State) {
-	s.stored, s.storedBy = *disk, m.by
+	s.stored.show(disk, m.by)
 	m.acknowledgeDisk(s)
 }
 
 // acknowledgeDisk lets the leader that created the last stored entry of s count that copy.
 func (m *Machine) acknowledgeDisk(s *server) {
-	disk := &s.stored
+	disk := &s.stored.State
 
 	// A commit counts the copies of an entry of the leader's own term. The answer may leave after s has entered a later term.
 	leader := m.leaderOf(disk.LastTerm)
 	if leader == s.id {
 		m.countOwnDisk(s)
 	} else if leader != Nil {
-		if acks := m.answersIn(m.server(leader), disk.LastTerm); acks != nil {
-			acks.matchOf(s.id).upTo(disk.LastIndex, m.by)
-		}
+		m.handleAppendEntriesResponse(m.server(leader), s.id, disk.LastTerm, disk.LastIndex)
 	}
 }
 
 // storeVote records the vote of a state, if it has one, as being on the disk of s.
 func (m *Machine) storeVote(s *server, c *State) {
 	vote := ballot{term: c.CurrentTerm, candidate: c.VotedFor}
-	if vote.candidate == Nil || vote == s.lastVote {
+	if vote.candidate == Nil || vote == s.stored.lastVote {
 		return
 	}
-	s.lastVote = vote
+	s.stored.showVote(vote)
 	s.disk.term.raise(c.CurrentTerm, m.by)
 	m.noteDurableVote(s, c.CurrentTerm, c.VotedFor)
 }
@@ -45,18 +54,15 @@ func (m *Machine) storeVote(s *server, c *State) {
 // finishDisk records that a restart must keep the stored term and vote of s, and lets the candidate count that vote.
 func (m *Machine) finishDisk(s *server) {
 	s.disk.term.raise(s.stored.CurrentTerm, m.by)
-	m.storeVote(s, &s.stored)
-	if s.stored.VotedFor == Nil {
-		return
-	}
-	if votes := m.answersIn(m.server(s.stored.VotedFor), s.stored.CurrentTerm); votes != nil {
-		votes.granted.Add(s.id)
+	m.storeVote(s, &s.stored.State)
+	if s.stored.VotedFor != Nil {
+		m.handleRequestVoteResponse(m.server(s.stored.VotedFor), s.id, s.stored.CurrentTerm)
 	}
 }
 
 // hasStoredVote reports whether the vote that s has in memory may be on its disk.
 func (s *server) hasStoredVote(term uint64, candidate ID) bool {
-	disk := &s.stored
+	disk := &s.stored.State
 	if disk.Has == 0 { // no line shows its disk
 		return true
 	}
@@ -74,7 +80,7 @@ func (m *Machine) gatherVotes(s *server, term uint64) {
 			continue
 		}
 		if v, _ := voter.disk.vote(term); v.candidate == s.id {
-			votes.granted.Add(voter.id)
+			m.handleRequestVoteResponse(s, voter.id, term)
 		}
 	}
 	isOnlyVoter := m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) != Fails // nobody relies on its vote
@@ -85,7 +91,7 @@ func (m *Machine) gatherVotes(s *server, term uint64) {
 
 // countOwnDisk limits the copy that leader s may count as its own to what it has stored.
 func (m *Machine) countOwnDisk(s *server) {
-	if s.stored.Has&HasLastIndex == 0 || s.role != Leader {
+	if s.stored.Has&HasLastIndex == 0 || s.role.shown != Leader {
 		return
 	}
 	// Only entries of its own term are committed by counting (Raft §5.4.2).
@@ -93,7 +99,7 @@ func (m *Machine) countOwnDisk(s *server) {
 	if s.stored.LastTerm == s.term.Lo.N {
 		own.N = s.stored.LastIndex
 	}
-	s.matchOf(s.id).Hi = own
+	s.tally.matchOf(s.id).capAt(own)
 }
 
 // allowDroppingUnstored lets s drop what it has not stored, as after a failed write. Nobody can have relied on that, so it is as safe as a
@@ -105,7 +111,7 @@ func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 	}
 	vote, isKnown := s.vote.one()
 	if isKnown && a.Stored.VotedFor != vote && !s.hasStoredVote(s.term.Lo.N, vote) {
-		s.vote.Of.Add(Nil)
+		s.vote.allow(Nil)
 	}
 	l, one := s.logs.one()
 	if !one || c.LastIndex >= l.End {
@@ -117,7 +123,7 @@ func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 		end := Tip{disk.LastIndex, m.Lineage.Find(disk.LastTerm)}
 		return disk.Has&HasLastIndex != 0 && m.Lineage.Same(l.Base, end, c.LastIndex+1) == Fails
 	}
-	if kept, isKnown := m.Lineage.At(l.Base, c.LastIndex); isKnown && lacksDropped(&s.stored) && lacksDropped(a.Stored) {
+	if kept, isKnown := m.Lineage.At(l.Base, c.LastIndex); isKnown && lacksDropped(&s.stored.State) && lacksDropped(a.Stored) {
 		s.logs.add(logEndingWith(kept))
 	}
 }
@@ -125,7 +131,7 @@ func (m *Machine) allowDroppingUnstored(s *server, a *Action) {
 // checkKeepsStored checks that s restarts with the entries that it had stored. c is its state after the restart.
 func (m *Machine) checkKeepsStored(s *server, c *State) {
 	stored := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
-	mayBeWiped := c.LastIndex == 0 && m.mayBeRemoved(s, s.configSince.Ref)
+	mayBeWiped := c.LastIndex == 0 && m.mayBeRemoved(s, s.voters.since.Ref)
 	if !stored.hasKnownTerm() || c.Has&HasLastIndex == 0 || mayBeWiped {
 		return
 	}
@@ -133,11 +139,11 @@ func (m *Machine) checkKeepsStored(s *server, c *State) {
 		return
 	}
 	loaded := Tip{c.LastIndex, m.Lineage.Find(c.lastTerm())}
-	truth := m.Lineage.Same(loaded, stored, stored.Index).unless(!m.believes(ShowsReceives) || c.lastTerm() > s.stored.LastTerm)
+	truth := m.Lineage.Same(loaded, stored, stored.Index).unless(m.missing.linesOf(ShowsReceives) || c.lastTerm() > s.stored.LastTerm)
 	if b := m.breaks(RestartKeepsLog, s, truth); b != nil {
-		b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", m.Name(s.id), m.lastText(c), m.lastText(&s.stored))
-		m.because(b, s.storedBy, "stored log "+m.lastText(&s.stored))
-		b.Allowed = "a log that has " + m.lastText(&s.stored)
+		b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", m.Name(s.id), m.lastText(c), m.lastText(&s.stored.State))
+		m.because(b, s.stored.by, "stored log "+m.lastText(&s.stored.State))
+		b.Allowed = "a log that has " + m.lastText(&s.stored.State)
 		m.finish(b, "shows a log that ends at "+m.lastText(c), FieldLastIndex)
 	}
 }
@@ -153,11 +159,11 @@ func (m *Machine) becauseStored(b *Breach, s *server) {
 		}
 		return "log " + m.lastText(disk)
 	}
-	b.Message += sprintf("; on its own disk, %s has %s", m.Name(s.id), describe(&s.stored))
+	b.Message += sprintf("; on its own disk, %s has %s", m.Name(s.id), describe(&s.stored.State))
 	b.Help = `only what is "stored" counts towards a majority`
 	for _, other := range m.servers {
 		if other != nil && other.stored.Has != 0 {
-			m.because(b, other.storedBy, "stored "+describe(&other.stored))
+			m.because(b, other.stored.by, "stored "+describe(&other.stored.State))
 		}
 	}
 }

@@ -17,20 +17,20 @@ func (m *Machine) presetTerm(s *server, c *State) {
 		s.term.upTo(c.CurrentTerm, m.by)
 	case c.LastIndex > 0 && m.server(c.VotedFor).hasNeverTimedOut(): // otherwise the vote may be for a recorded election, and is judged
 		m.enter(s, c.CurrentTerm)
-		s.vote = votedFor(c.VotedFor, m.by)
+		s.vote.cast(c.VotedFor, m.by)
 	}
 }
 
 // hasNeverTimedOut reports whether no line has shown a term in which s began an election.
-func (s *server) hasNeverTimedOut() bool { return s.timeoutTerm == 0 }
+func (s *server) hasNeverTimedOut() bool { return s.campaigns.lastTerm == 0 }
 
 // bootstrapLog gives s the first entries of its log, which no leader has written.
 func (m *Machine) bootstrapLog(s *server, a *Action) {
 	c, bootstrapTerm := &a.After, m.Group.Profile.BootstrapTerm
 	isFirstState := s.isOnFirstLine()
 	// If no line is lost, no message has reached s before its first state. It has only what was put on its disk.
-	if isFirstState && m.believes(ShowsReceives) {
-		m.startEmpty(s)
+	if isFirstState && !m.missing.linesOf(ShowsReceives) {
+		s.startEmpty(m.by)
 		s.term.upTo(bootstrapTerm, m.by)
 	}
 	nobodyHasLed := !m.hasSeenLeader() && c.Role != Leader

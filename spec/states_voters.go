@@ -14,18 +14,18 @@ func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 		return
 	case m.sameVoters(c.Config, initial), m.hasEntryFor(c.Config): // the voters have a source
 		return
-	case c.Config == s.configs[beforeLine] && m.by.kind() == Observe: // s had them before, and does not restart, campaign or win now
+	case c.Config == s.voters.configs[beforeLine] && m.by.kind() == Observe: // s had them before, and does not restart, campaign or win now
 		return
 	case !m.Group.ConfigOf(c.Config).hasVoters(): // s waits to be added
 		return
-	case !m.believes(ShowsReceives): // not every step has a line, so the entry may be on a missing one
+	case m.missing.linesOf(ShowsReceives): // not every step has a line, so the entry may be on a missing one
 		return
 	case len(m.configEntries) == maxConfigEntries: // the list of entries is full, and may have dropped it
 		return
 	case m.bootstrapEnd > 0 && m.sameVoters(c.Config, cmp.Or(m.firstConfig.config, c.Config)):
 		// A bootstrapped entry may have set the voters, and no first election has had others.
 		return
-	case c.Role != Leader && (m.Group.Apart || !m.hasSeenLeader()):
+	case c.Role != Leader && (m.missing.order || !m.hasSeenLeader()):
 		// The entry may still follow in another server's file, or the group is still being set up.
 		return
 	case m.trail(c.Config).mayHaveUnshownEntry, m.lastUnshownEntry(c) > max(s.votersInUse.upTo, m.bootstrapEnd):
@@ -53,7 +53,7 @@ func (m *Machine) lastUnshownEntry(c *State) uint64 {
 // server that is being removed may still win (thesis §4.2.2).
 func (m *Machine) checkHasBeenVoter(s *server) {
 	isVoterIn := func(id ConfigID) bool { return id != 0 && m.Group.ConfigOf(id).IsVoter(s.id) }
-	votersAreUnknown := m.reading != NothingMissing || s.config() == 0 // a missing line may have added s
+	votersAreUnknown := m.missing.anyLine || s.config() == 0 // a missing line may have added s
 	if votersAreUnknown || isVoterIn(m.Group.Voters) {
 		return
 	}

@@ -132,6 +132,10 @@ var Steps = []freeze.Step{
 
 	// A breach says by a value that it proves a loss.
 	{Type: "spec.Breach", Do: markLoss},
+
+	// Each field of a server has an owner, and the machine works out for each line what may be missing.
+	{Type: "spec.server", Do: divideServer},
+	freeze.Drop("spec.Machine", "shows"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
