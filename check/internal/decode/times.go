@@ -60,6 +60,7 @@ func (d *Times) see(rec *ingest.Record, a *spec.Action) {
 		d.last, d.at = w, d.newest[w]
 	}
 	stamp, ok := d.stamps.Of(rec)
+	stamp = InYearNear(stamp, d.all)
 	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
 		a.Flags |= spec.Undated
 	}
@@ -89,6 +90,7 @@ func (d *Times) seeStart(rec *ingest.Record) {
 	var stamps ingest.Stamps
 	stamp, ok := stamps.Logged(rec)
 	sameForm := stamp.HasYear() == ingest.Stamp{Time: d.all}.HasYear()
+	stamp = InYearNear(stamp, d.all)
 	if ok && sameForm && rec.Time == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
 		d.goBack(rec, stamp)
 		d.seeRepeat(rec, stamp)

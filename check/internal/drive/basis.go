@@ -86,7 +86,7 @@ func differsFromTheStart(f *report.Finding) bool { return f.Rule == kraft.LogsMa
 // assumedOfLines returns the guesses about who wrote the lines of a log that may be several.
 func (t *Trace) assumedOfLines() (list assume.List) {
 	var joined bool
-	if log, isOne := t.Input.(oneStream); isOne {
+	if log, isOne := t.lines().(oneStream); isOne {
 		joined, _, _ = log.Concatenated()
 	}
 	if t.isInBlocks() || !t.hasSeveralLogs() && roster.MayHaveTwoWriters(t.Groups.Ties()) {
@@ -133,7 +133,7 @@ func (t *Trace) left() assume.Omissions {
 			left = append(left, answers.Left()...)
 		}
 	}
-	logs, merged := t.Input.(*merge.Merge)
+	logs, merged := t.lines().(*merge.Merge)
 	if !merged {
 		return left
 	}
@@ -176,7 +176,7 @@ func (t *Trace) notCompared() []spec.Breach {
 // unorderedLoss reports a server that has lost data, in one file that has the logs of several as if they were one after the
 // other. Their clocks cannot be measured there, so the order does not show whether the others had counted on that data.
 func (d *Driver) unorderedLoss() []spec.Breach {
-	if _, isFile := d.trace.Input.(*decode.Stream); !isFile || d.story == nil || !d.trace.isInBlocks() {
+	if _, isFile := d.trace.lines().(*decode.Stream); !isFile || d.story == nil || !d.trace.isInBlocks() {
 		return nil
 	}
 	d.noteJoined()

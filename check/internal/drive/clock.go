@@ -1,9 +1,11 @@
 package drive
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters/recording"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -13,7 +15,7 @@ type clock struct {
 	line   *ingest.Record
 	merged *merge.Merge // the logs that are read together, which know the times of their lines; nil for one log
 	stamps ingest.Stamps
-	year   int   // for the times that lack one; 0 if no line has shown it
+	before int64 // the last time that was read, from which one without a year takes it
 	latest int64 // of all times that were read
 
 	skipped int64 // the time of the current line while that is a skipped one; otherwise 0
@@ -44,11 +46,8 @@ func (c *clock) ofLine() int64 {
 	} else if c.skipped == 0 {
 		stamp, _ = c.stamps.Of(c.line)
 	}
-	if stamp.HasYear() {
-		c.year = time.Unix(0, stamp.Time).UTC().Year()
-	} else if stamp.Time != 0 && c.year != 0 {
-		stamp = stamp.InYear(c.year)
-	}
+	stamp = decode.InYearNear(stamp, c.before)
+	c.before = cmp.Or(stamp.Time, c.before)
 	return stamp.Time
 }
 
@@ -60,12 +59,12 @@ func (c *clock) recorded() float64 {
 	return recording.TimeOf(c.line.Data)
 }
 
-// yearIn returns the first year that some lines show, or 0. In a journal, some lines have only its time, which has none.
-func yearIn(lines [][]byte) int {
+// dateIn returns the first time with a year that some lines show, or 0. In a journal, some lines have only its time, which has none.
+func dateIn(lines [][]byte) int64 {
 	var stamps ingest.Stamps
 	for _, line := range lines {
 		if stamp, _ := stamps.Of(&ingest.Record{Data: line}); stamp.HasYear() {
-			return time.Unix(0, stamp.Time).UTC().Year()
+			return stamp.Time
 		}
 	}
 	return 0

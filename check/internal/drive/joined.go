@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -17,9 +18,17 @@ type oneStream interface {
 	decode.Timed
 }
 
+// lines returns the input. A log of several servers is one stream, even if it is in pieces.
+func (t *Trace) lines() decode.Input {
+	if logs, merged := t.Input.(*merge.Merge); merged && logs.OfSeveral() != nil {
+		return logs.OfSeveral()
+	}
+	return t.Input
+}
+
 // isInBlocks reports whether a stream seems to have the log of one server after that of another.
 func (t *Trace) isInBlocks() bool {
-	log, isOne := t.Input.(oneStream)
+	log, isOne := t.lines().(oneStream)
 	if _, isKey := t.Input.(*records); !isOne || isKey { // the records of several producers overtake each other
 		return false
 	}
@@ -30,7 +39,7 @@ func (t *Trace) isInBlocks() bool {
 // mayBeOfAnother reports whether a line may be taken for that of the wrong server, because the only log has turned out to
 // hold those of several.
 func (d *Driver) mayBeOfAnother(line spec.Ref) bool {
-	log, ok := d.trace.Input.(oneStream)
+	log, ok := d.trace.lines().(oneStream)
 	if _, isKey := d.trace.Input.(*records); !ok || isKey { // the records of several producers overtake each other
 		return false
 	}
@@ -40,7 +49,7 @@ func (d *Driver) mayBeOfAnother(line spec.Ref) bool {
 
 // noteJoined tells the story whether the only log seems to be several.
 func (d *Driver) noteJoined() {
-	if log, ok := d.trace.Input.(*decode.Stream); ok {
+	if log, ok := d.trace.lines().(*decode.Stream); ok {
 		d.story.Joined, _, _ = log.Concatenated()
 	}
 }

@@ -94,7 +94,7 @@ func openCluster(servers []*roster.Server, title string, given *decode.Choice, g
 		return nil, err
 	}
 	t := Merged(merged, title, groups, adapter)
-	t.again = merged
+	t.again, t.date = merged, servers[0].Date()
 	return t, nil
 }
 
@@ -128,7 +128,7 @@ func openFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, 
 		return nil, err
 	}
 	if t.adapter.Printed {
-		t.year = yearIn(src.Head(roster.HeadLines))
+		t.date = dateIn(src.Head(roster.HeadLines))
 	}
 	if _, inOrder := t.Input.(*decode.Stream); inOrder && src.Size() > 0 {
 		t.again = &oneFile{in, part}

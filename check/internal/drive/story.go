@@ -21,7 +21,7 @@ func (d *Driver) beginStory(o Options) {
 	w.Printed = t.adapter.Printed || decode.TraitsOf(t.adapter).Mapped
 	w.Groups = t.Groups
 	w.Adapter, w.Untested = t.adapter.Name, t.adapter.Tested == ""
-	d.clock.year = t.year
+	d.clock.before = t.date
 	w.Basis = d.namedBasis
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c

@@ -30,9 +30,9 @@ type Trace struct {
 
 	cluster *roster.Cluster // as which its logs were sorted; may be nil
 
-	unnamedDisks bool // it has several metadata logs of Kafka, and neither an id nor the user says that they are one cluster
-	year         int  // that its first lines show; 0 if none
-	backwards    bool // the file is read from its end
+	unnamedDisks bool  // it has several metadata logs of Kafka, and neither an id nor the user says that they are one cluster
+	date         int64 // a time from its first lines, for those without a year; may be 0
+	backwards    bool  // the file is read from its end
 
 	again   rereader    // nil if its lines can be read only once
 	aliases *alias.List // nil if no job opened it; a pointer keeps Trace comparable

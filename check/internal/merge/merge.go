@@ -33,7 +33,7 @@ type Merge struct {
 	refs      *refs
 	elections elections // see [span]
 	skims     bool      // quiet lines are skipped
-	year      int       // for times without a year: the first year that any file shows; 0 if none does
+	date      int64     // for the logs that show no year: the latest [roster.Server.Date]
 
 	emptyStart emptyStart
 	losses     losses
@@ -76,13 +76,14 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
 	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock, wiped: s.LosesData()}
+	m.previous = s.Date()
 	m.ordinary = decode.TraitsOf(s.Adapter()).Ordinary
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m
 	for _, successor := range s.Successors() {
 		c.byServer[successor] = cmp.Or(c.byServer[successor], m)
 	}
-	c.year = cmp.Or(c.year, s.Year())
+	c.date = max(c.date, s.Date())
 	return m
 }
 
@@ -153,6 +154,14 @@ func (c *Merge) Servers() (servers []*roster.Server) {
 	return servers
 }
 
+// OfSeveral returns the only log, if several servers have written it. Otherwise it returns nil.
+func (c *Merge) OfSeveral() *decode.Stream {
+	if len(c.members) != 1 || !c.members[0].server.Mixed() {
+		return nil
+	}
+	return c.members[0].Stream
+}
+
 // Rename gives each file the name by which the user knows it.
 func (c *Merge) Rename(name func(path string) string) {
 	for i, file := range c.files {
@@ -221,6 +230,9 @@ func (c *Merge) Describe() string {
 	}
 	if len(parts) == 1 && (roster.Cluster{Servers: c.Servers()}).IsWholeTest() {
 		return "one recording: " + c.members[0].server.Describe()
+	}
+	if c.OfSeveral() != nil {
+		return "one log: " + c.members[0].server.Describe()
 	}
 	if len(parts) == 1 {
 		return "one log of server " + parts[0]

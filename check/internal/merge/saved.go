@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -23,7 +24,7 @@ type Saved struct {
 
 	refs   *refs
 	order  order.Progress
-	year   int
+	year   int // in place of [SavedServer.previous], in the states of earlier releases
 	front  int64
 	gapped bool
 }
@@ -36,6 +37,7 @@ type SavedServer struct {
 	dated        *decode.Times
 	self         spec.ID
 	group        uint32
+	previous     int64
 	ahead        int64
 	clock        roster.Clock
 }
@@ -66,11 +68,11 @@ type SavedLog struct {
 
 // Save returns the state of a merge of live logs. The caller adds the logs.
 func (c Live) Save() *Saved {
-	saved := &Saved{refs: c.refs, order: c.order.Progress(), year: c.year, front: c.front, gapped: c.gapped}
+	saved := &Saved{refs: c.refs, order: c.order.Progress(), front: c.front, gapped: c.gapped}
 	for _, m := range c.members {
 		s := SaveServer(m.server.Name, &m.Decoder)
 		s.Name, s.self, s.group = m.server.Assumed, m.self, m.group
-		s.ahead, s.clock = m.ahead, m.clock
+		s.ahead, s.clock, s.previous = m.ahead, m.clock, m.previous
 		saved.Servers = append(saved.Servers, s)
 	}
 	return saved
@@ -78,12 +80,17 @@ func (c Live) Save() *Saved {
 
 // Restore continues a saved merge. Its servers must have been added again, in their order.
 func (c Live) Restore(saved *Saved) {
+	var midyear int64
+	if saved.year != 0 {
+		midyear = time.Date(saved.year, time.July, 2, 12, 0, 0, 0, time.UTC).UnixNano()
+	}
 	for i, was := range saved.Servers {
+		c.members[i].previous = cmp.Or(was.previous, midyear)
 		c.members[i].self, c.members[i].group = was.self, was.group
 		c.members[i].ahead, c.members[i].clock = was.ahead, was.clock
 	}
 	c.order.Continue(saved.order)
-	c.refs, c.year, c.front, c.gapped = saved.refs, saved.year, saved.front, saved.gapped
+	c.refs, c.front, c.gapped = saved.refs, saved.front, saved.gapped
 }
 
 // SaveServer returns the state of the decoder of one server.

@@ -26,8 +26,8 @@ func (m *member) locate(ref spec.Ref, stamp ingest.Stamp) (spec.Ref, int64) {
 	if stamp.Time == 0 {
 		return ref, 0
 	}
-	if m.merge.year != 0 && !stamp.HasYear() && m.stamps != nil {
-		stamp = stamp.InYear(m.merge.year)
+	if m.stamps != nil {
+		stamp.Time = m.withYear(stamp)
 	}
 	return ref, stamp.Time - m.ahead
 }

@@ -93,7 +93,9 @@ func (c *Cluster) pieceWithout(s *Server) *Log {
 		if peer == s || len(pieces) < 2 {
 			continue
 		}
-		readAll([]*Server{s, peer})
+		for _, l := range slices.Concat(s.Logs, pieces) {
+			l.readAll()
+		}
 		for _, piece := range pieces {
 			meets := func(own *Log) bool { return own.first.Time <= piece.last && piece.first.Time <= own.last }
 			if piece.stepsDated && !slices.ContainsFunc(s.Logs, meets) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
@@ -79,7 +80,7 @@ func measureClocks(servers []*Server) {
 // readFurther surveys the logs of some servers up to so many lines, and reports whether there was more to read.
 func readFurther(servers []*Server, lines int) (more bool) {
 	for _, s := range servers {
-		for _, l := range s.Logs {
+		for _, l := range s.entireLogs() {
 			if l.readUpTo(lines) {
 				more = true
 				name := s.Name
@@ -202,13 +203,14 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 
 // eventsOf returns some events of each server by their keys.
 func eventsOf(servers []*Server, some func(*events) []event) (byServer []map[eventKey][]event) {
-	year := 0
+	var date int64
 	for _, s := range servers {
-		year = cmp.Or(year, s.Year())
+		date = max(date, s.Date())
 	}
 	d := newDirectory(servers)
 	for i, s := range servers {
 		list := map[eventKey][]event{}
+		previous := decode.InYearNear(ingest.Stamp{Time: s.Date()}, date).Time
 		for _, e := range some(&s.sum.events) {
 			if e.what.kind.isOfOneServer() { // servers call each other by different names
 				owners := d.owners[e.what.server]
@@ -220,9 +222,8 @@ func eventsOf(servers []*Server, some func(*events) []event) (byServer []map[eve
 				}
 				e.what.server, e.what.number = "", uint64(owners[0])
 			}
-			if year != 0 && !e.time.HasYear() {
-				e.time = e.time.InYear(year)
-			}
+			e.time = decode.InYearNear(e.time, previous)
+			previous = e.time.Time
 			list[e.what] = append(list[e.what], e)
 		}
 		byServer = append(byServer, list)

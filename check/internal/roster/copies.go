@@ -130,7 +130,7 @@ func probeAll(servers []*Server) (hits map[*Server][]*Server) {
 	}
 	var times []timed
 	for _, s := range servers {
-		for _, p := range s.Logs[0].probes {
+		for _, p := range s.Logs[0].entire().probes {
 			if len(owners[p.hash]) < mostHits {
 				owners[p.hash] = append(owners[p.hash], s)
 			}

@@ -75,6 +75,7 @@ type events struct {
 	resumes     bool            // it starts in its first term; etcd shows that term one step before the start
 	repeats     bool            // its terms go back
 	wiped       bool            // it starts without data, or with restored data, after it has shown a term, or does so twice
+	from, to    int64           // the times of its first and its last step
 	emptied     int64           // when it last started without data; 0 if it has not
 	inProcess   bool            // the log has shown the start of the process that now runs
 	saidEmpty   bool            // that process has said that it has no data
@@ -125,7 +126,9 @@ func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at
 	}
 	e.followProcess(a)
 	e.restarts = e.restarts || isStep && !e.stepped && a.Kind == spec.Restart
-	e.stepped = e.stepped || isStep
+	if isStep {
+		e.stepped, e.from, e.to = true, cmp.Or(e.from, at.Time), at.Time
+	}
 	if g != nil && a.Server != spec.Nil && g.Index < maxGroups {
 		e.seeTerm(a, g, isStep, at)
 	}
@@ -258,10 +261,12 @@ func (e *events) seePeer(a *spec.Action, peer string, isStep bool, at ingest.Sta
 	}
 }
 
-// absorb adds the events of a later log of the same server.
-func (e *events) absorb(later *events) {
-	e.repeats = e.repeats || later.repeats || e.stepped && later.beginAnew(e)
-	e.wiped = e.wiped || later.wiped || later.afresh && (len(e.first) > 0 || e.emptied != 0)
+// absorb adds the events of a further log of the same server. If both were written side by side, its beginning may be no later one.
+func (e *events) absorb(later *events, sideBySide bool) {
+	follows := !sideBySide || later.from >= e.to
+	e.to = max(e.to, later.to)
+	e.repeats = e.repeats || later.repeats || follows && e.stepped && later.beginAnew(e)
+	e.wiped = e.wiped || later.wiped || follows && later.afresh && (len(e.first) > 0 || e.emptied != 0)
 	if len(e.first) == 0 {
 		e.afresh, e.beginsEmpty = e.afresh || later.afresh, e.beginsEmpty || later.beginsEmpty
 	}

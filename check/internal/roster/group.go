@@ -64,7 +64,7 @@ func sortOut(logs []*Log) (r Roster) {
 	place := map[*Log]int{}
 	var servers []*Server
 	for i, l := range logs {
-		place[l] = i
+		place[l], l.continues, l.joined = i, false, nil // live logs are sorted again and again
 		if l.Err != nil {
 			r.Unread = append(r.Unread, l)
 			continue
@@ -73,7 +73,7 @@ func sortOut(logs []*Log) (r Roster) {
 	}
 
 	var joined []*Server
-	for _, system := range lists.GroupBy(joinRecordings(servers), (*Server).system) {
+	for _, system := range lists.GroupBy(joinPieces(joinRecordings(servers)), (*Server).system) {
 		for _, join := range signs {
 			system = join(system)
 		}

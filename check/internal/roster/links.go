@@ -232,7 +232,7 @@ func (d *directory) mentions(s *Server) map[string]bool {
 			found[name] = true
 		}
 	}
-	inText := d.namesIn(s.Logs[0])
+	inText := d.namesIn(s.Logs[0].entire())
 	if s.sideBySide { // Kafka's settings are in server.log
 		inText = slices.Concat(inText, d.namesIn(s.main()))
 	}

@@ -32,7 +32,10 @@ type Log struct {
 	// section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
 	section bool
 
-	continues bool `state:"-"` // it is the next piece of a recording; see [joinRecordings]
+	// See [joinPieces].
+	continues bool   // it is the next piece of a log
+	joined    *Log   // the finished log of which it is a piece; usually nil
+	pieces    []*Log // of such a log, the oldest first
 
 	survey
 	file  ingest.File
@@ -45,7 +48,7 @@ type Log struct {
 
 	searched search // of its first lines
 
-	Pauses []Pause `state:"-"` // of a followed log that is read from several pieces
+	Pauses []Pause `state:"-"` // of a log that is read from several pieces
 }
 
 const (
@@ -169,40 +172,59 @@ func (l *Log) digest(src *ingest.Source) {
 // read surveys the log from its start, until the first lines are read and enough returns true. If skim is nil, none of the first
 // lines is skipped.
 func (l *Log) read(enough func() bool, skim func(*ingest.Source)) {
-	src, err := l.Open(0)
+	defer l.end()
+	pieces := l.pieces
+	if pieces == nil {
+		pieces = []*Log{l}
+	}
+	l.lines = 0
+	for _, piece := range pieces {
+		if ended := l.readPiece(piece, enough, skim); !ended {
+			return
+		}
+	}
+	l.whole = true
+}
+
+// readPiece is [Log.read] for the next of its files. It reports whether it has reached the end of that.
+func (l *Log) readPiece(piece *Log, enough func() bool, skim func(*ingest.Source)) (ended bool) {
+	src, err := piece.Open(0)
 	if err != nil {
 		l.Err = err
-		return
+		return false
 	}
 	defer src.Close()
 
 	if l.Adapter, l.Err = decode.ChooseFor(src, l.Adapter); l.Err != nil {
-		return
+		return false
 	}
-	head := src.Head(HeadLines)
+	head := src.Head(max(HeadLines-l.lines, 0))
+	if l.lines == 0 {
+		l.survey, l.head = newSurvey(l.Adapter, l.ownPath(), head[:min(len(head), decode.SniffLines)]), nil
+	} else {
+		head = slices.Insert(head, 0, l.head)
+	}
 	if !l.freed {
 		l.head = bytes.Join(head, []byte("\n"))
 	}
-	l.survey = newSurvey(l.Adapter, l.ownPath(), head[:min(len(head), decode.SniffLines)])
-	defer l.end()
 	if skim != nil {
 		skim(src)
 	}
 	var rec ingest.Record
-	for next := HeadLines; src.Next(&rec); {
+	for next := max(HeadLines, l.lines); src.Next(&rec); {
 		if l.see(&rec); l.lines < next {
 			continue
 		}
 		if next = l.lines + HeadLines; enough() {
-			return
+			return false
 		}
 		if skim == nil { // the log is long enough for that to pay
 			skim = l.skim
 			skim(src)
 		}
 	}
-	l.whole, l.broken = true, src.Err() != nil
-	l.file = l.file.WithDigestOf(src)
+	piece.broken, piece.file = src.Err() != nil, piece.file.WithDigestOf(src)
+	return true
 }
 
 // Free frees the text of the first lines if it is longer than some room, and returns the room that is left. A folder may

@@ -164,7 +164,7 @@ func nameByMention(s *Server, servers []*Server) {
 		inOtherPrefix := slices.ContainsFunc(servers, func(other *Server) bool { return other != s && strings.Contains(other.label(), name) })
 		knows := func(other *Server) bool {
 			inText := func() bool {
-				return !inOtherPrefix && !plainNumber.MatchString(name) && hasWord(other.Logs[0].firstLines(), name)
+				return !inOtherPrefix && !plainNumber.MatchString(name) && hasWord(other.Logs[0].entire().firstLines(), name)
 			}
 			return other != s && other.system() == s.system() && (other.sum.known[name] || inText())
 		}

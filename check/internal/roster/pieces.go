@@ -19,7 +19,10 @@ func (s *Server) stretches(peers []*Server) (all [][]*Log) {
 	const reach = 8 // how many pieces without a name may lie between two that have one
 	begins := []int{0}
 	for k := 1; k < len(s.Logs); k++ {
-		confirms := func(earlier *Log) bool { return s.showsOneWriter(earlier, s.Logs[k], peers) }
+		if s.Logs[k].continues {
+			continue
+		}
+		confirms := func(earlier *Log) bool { return s.showsOneWriter(earlier.entire(), s.Logs[k].entire(), peers) }
 		from := max(0, k-reach)
 		first := slices.IndexFunc(s.Logs[from:k], confirms)
 		if first < 0 {
@@ -45,10 +48,10 @@ func (s *Server) Certain() []*Log {
 // showsOneWriter reports whether it is more than a guess that one server has written two logs.
 //
 // An id is enough if no other cluster can have it, or if the cluster ran on between the logs. Otherwise they may be from two
-// runs of one configuration. Then the later log must go on in the term of the earlier one, and two things must agree.
+// runs of one configuration. Then the later log must lie beside the earlier one, and go on at once in its term.
 func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 	switch {
-	case a.Given != "" && a.Given == b.Given, a.Empty(), b.Empty(), hasOneOrigin(a, b), b.continues:
+	case a.Given != "" && a.Given == b.Given, a.Empty(), b.Empty(), hasOneOrigin(a, b):
 		return true
 	case s.overlap && a.last >= b.first.Time: // they have lines in common
 		return true
@@ -60,11 +63,10 @@ func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 	if sameID && (slices.ContainsFunc(ids, isUnique) || a.Stated != "" && b.Stated != "" || atOnce || s.isSpanned(a, b, peers)) {
 		return true
 	}
-	rotated := ingest.PieceOf(a.Source()).Log == ingest.PieceOf(b.Source()).Log
 	adjoin := a.last != 0 && b.first.Time-a.last <= int64(time.Minute)
 	beside, showsTerm := filepath.Dir(a.Source()) == filepath.Dir(b.Source()), len(b.events.first) > 0
-	twoAgree := rotated && (sameID || adjoin) || sameID && adjoin && beside && showsTerm
-	return twoAgree && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events) && !beginsAnewIn(pauseBetween(a, b), peers)
+	goesOn := sameID && adjoin && beside && showsTerm
+	return goesOn && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events) && !beginsAnewIn(pauseBetween(a, b), peers)
 }
 
 // Pause is the time between the last line of one piece of a log and the first line of the next.
@@ -124,8 +126,9 @@ func (s *Server) isSpanned(a, b *Log, peers []*Server) bool {
 // spans is [Server.isSpanned] for one peer. Its own log may be rotated meanwhile, if that takes only an instant.
 func (s *Server) spans(a, b *Log) bool {
 	pause, began := pauseBetween(a, b), false
-	for i, l := range s.Logs {
-		goesOn := began && l.first.Time-s.Logs[i-1].last <= slack && !l.events.beginsEmpty && !l.events.beginAnew(&s.Logs[i-1].events)
+	logs := s.entireLogs()
+	for i, l := range logs {
+		goesOn := began && l.first.Time-logs[i-1].last <= slack && !l.events.beginsEmpty && !l.events.beginAnew(&logs[i-1].events)
 		hasLikeTimes := l.first.Time != 0 && l.first.HasYear() == a.first.HasYear()
 		began = hasLikeTimes && (goesOn || l.first.Time <= pause.from) && !pause.IsAmong(l.Pauses)
 		if began && l.last >= pause.to {

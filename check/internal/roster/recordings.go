@@ -15,6 +15,7 @@ import (
 // opening is how far a run has come at the first step of a file.
 type opening struct {
 	hasHeader bool
+	hasStart  bool     // of a process
 	position  []uint64 // the term, the end of the log and the commit index; nil before the first step
 }
 
@@ -26,15 +27,14 @@ func (o *opening) see(a *spec.Action) {
 
 // joinRecordings joins the rotated pieces of each recording.
 func joinRecordings(servers []*Server) []*Server {
-	for _, pieces := range rotatedSets(servers, inOrderOfRun) {
+	for _, pieces := range rotatedSets(filesAmong(servers), inOrderOfRun) {
 		run := pieces[0]
 		for _, next := range pieces[1:] {
 			if !run.isRecording() || !run.goesOnIn(next) {
 				run = next
 				continue
 			}
-			next.Logs[0].continues = true
-			run.take(next)
+			run.takePiece(next)
 		}
 	}
 	return remaining(servers)
@@ -74,10 +74,10 @@ func (s *Server) goesOnIn(next *Server) bool {
 	return !mayBeOtherServer && slices.Compare(later.position, first.position) > 0
 }
 
-// guessOfPieces returns the guess on which the findings of a recording rest if a piece in its middle is missing.
+// guessOfPieces returns the guess on which the findings of a recording, or of any log of several servers, rest if a piece in its middle is missing.
 func (s *Server) guessOfPieces(all []*Log) assume.List {
 	piece := s.missingPiece(all)
-	if piece == "" || !s.isRecording() {
+	if piece == "" || !s.isRecording() && !s.sum.Mixed() {
 		return nil
 	}
 	return assume.List{{Kind: assume.InOrder, Text: "each piece goes on where the one before it ends", Unless: "the lines of " + piece + " explain it"}}

@@ -72,7 +72,7 @@ func (s *Server) missingPiece(all []*Log) string {
 
 // dated reports whether it is known when the logs begin and end.
 func (s *Server) dated() bool {
-	return s.sum.first.Time != 0 && !slices.ContainsFunc(s.Logs, func(l *Log) bool { return !l.whole })
+	return s.sum.first.Time != 0 && !slices.ContainsFunc(s.Logs, func(l *Log) bool { return !l.entire().whole })
 }
 
 // joinLives makes one server of those with the same id that follow each other in time, even if the later one begins anew.

@@ -55,16 +55,14 @@ func Recalled(name, assumed string, logs []*Log) *Server {
 // take moves the logs of another server behind its own. That one is left without any; see [remaining].
 func (s *Server) take(other *Server) {
 	s.sideBySide, s.overlap = s.sideBySide || other.sideBySide, s.overlap || other.overlap
-	for _, l := range other.Logs {
-		s.add(l)
-	}
+	s.add(other)
 	s.Logs, other.Logs = append(s.Logs, other.Logs...), nil
 }
 
 // takeBeside is [Server.take] for logs that were written at the same time.
 func (s *Server) takeBeside(other *Server) {
-	s.take(other)
 	s.sideBySide = true
+	s.take(other)
 }
 
 // remaining returns the servers that no other has taken.
@@ -74,17 +72,21 @@ func remaining(servers []*Server) []*Server {
 
 // sumUp makes one survey of those of the logs.
 func (s *Server) sumUp() {
-	first := s.Logs[0]
+	first := s.Logs[0].entire()
 	s.sum = survey{known: map[string]bool{}, peers: map[string]bool{}, leaders: map[string]bool{}, declared: first.declared, isMember: first.isMember}
-	for _, l := range s.Logs {
-		s.add(l)
-	}
+	s.sum.progress = map[replica]*progress{}
+	s.add(s)
 	s.assume(s.Assumed)
 }
 
-func (s *Server) add(l *Log) {
-	s.sum.absorb(&l.survey)
-	s.given, s.stated = cmp.Or(s.given, l.Given), cmp.Or(s.stated, l.Stated)
+// add adds the logs of a server to the sum.
+func (s *Server) add(from *Server) {
+	for _, l := range from.entireLogs() {
+		s.sum.absorb(&l.survey, s.sideBySide)
+	}
+	for _, l := range from.Logs {
+		s.given, s.stated = cmp.Or(s.given, l.Given), cmp.Or(s.stated, l.Stated)
+	}
 }
 
 // assume sets the name for lines that have none. A name in the lines overrides it.
@@ -102,7 +104,7 @@ func (s *Server) assume(name string) {
 
 // readAll surveys the logs to their ends, and reports whether there was more to read.
 func (s *Server) readAll() (more bool) {
-	for _, l := range s.Logs {
+	for _, l := range s.entireLogs() {
 		more = l.readAll() || more
 	}
 	if more {
@@ -130,7 +132,7 @@ func (s *Server) unread() bool {
 var debugLevel = regexp.MustCompile(`\[(?:DEBUG|DBG)\]|"@level":"debug"`)
 
 // LogsAtDebug reports whether its log begins with lines of that level.
-func (s *Server) LogsAtDebug() bool { return debugLevel.Match(s.main().firstLines()) }
+func (s *Server) LogsAtDebug() bool { return debugLevel.Match(s.main().entire().firstLines()) }
 
 // SideBySide reports whether its logs cover the same time. Otherwise each goes on where the one before it ends.
 func (s *Server) SideBySide() bool { return s.sideBySide }
@@ -141,15 +143,16 @@ func (s *Server) Overlaps() bool { return s.overlap }
 // Successors returns the members that took the place of the server in its logs.
 func (s *Server) Successors() []string { return s.sum.successors }
 
-// Year returns the year of the first line, or else of the last; 0 if neither shows one.
-func (s *Server) Year() int {
-	for _, t := range []int64{s.sum.first.Time, s.sum.last} {
-		if (ingest.Stamp{Time: t}).HasYear() {
-			return time.Unix(0, t).UTC().Year()
-		}
+// Date returns the time of the first line, with a year if any line shows one.
+func (s *Server) Date() int64 {
+	if last := (ingest.Stamp{Time: s.sum.last}); last.HasYear() {
+		return decode.InYearNear(s.sum.first, last.Time).Time
 	}
-	return 0
+	return s.sum.first.Time
 }
+
+// Mixed reports whether several servers wrote its log.
+func (s *Server) Mixed() bool { return s.sum.Mixed() }
 
 // Signature changes whenever the lines of a live server have to be checked again, because more is known of it.
 func (s *Server) Signature() string {

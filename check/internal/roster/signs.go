@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/lists"
@@ -18,7 +19,7 @@ import (
 // lines come first, so that the usual layouts cost no second reading.
 var signs = []func([]*Server) []*Server{
 	sameOrigin,     // a collector or a prefix gives them the same host or pod
-	rotatedNames,   // n1.log.1 and n1.log, if their times agree
+	rotatedNames,   // n1.log.1 and n1.log, although a pause or a new beginning lies between them
 	usualNames,     // server.log and controller.log in one folder, as the adapter lists them
 	sharedLines,    // one has lines of the other: a copy, an excerpt, or a later download
 	sameWord,       // only they have some word in their paths, and one goes on where the other ends
@@ -31,13 +32,18 @@ var signs = []func([]*Server) []*Server{
 // mayBeOne reports whether nothing shows that the logs of a and b are from different servers.
 func mayBeOne(a, b *Server) bool {
 	switch {
-	case a.given != "" && b.given != "" && a.given != b.given, statedApart(a, b):
+	case areNamedApart(a, b):
 		return false
 	case a.sum.Mixed() || b.sum.Mixed(), isOtherProgram(a, b):
 		return false
 	}
 	bothNamed := len(a.sum.named()) > 0 && len(b.sum.named()) > 0
 	return !bothNamed || shares(a.ownNames(), b.ownNames())
+}
+
+// areNamedApart reports whether the user has given two logs to different servers or clusters.
+func areNamedApart(a, b *Server) bool {
+	return a.given != "" && b.given != "" && a.given != b.given || statedApart(a, b)
 }
 
 func isOtherProgram(a, b *Server) bool {
@@ -106,14 +112,20 @@ func serverOf(l *Log) ingest.Origin {
 // isFile reports whether the server has whole files, and not their lines with one of several prefixes.
 func (s *Server) isFile() bool { return s.Logs[0].isFile() }
 
-// rotatedSets returns the files that are named like the pieces of one log, oldest first. putInOrder may correct the order of
+// filesAmong returns the servers that have one log, in whole files.
+func filesAmong(servers []*Server) []*Server {
+	isFurther := func(l *Log) bool { return !l.continues }
+	return slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return !s.isFile() || slices.ContainsFunc(s.Logs[1:], isFurther) })
+}
+
+// rotatedSets returns the logs that are named like the pieces of one log, oldest first. putInOrder may correct the order of
 // their names, and reports whether they can be such pieces.
 func rotatedSets(servers []*Server, putInOrder func([]*Server) bool) (sets [][]*Server) {
 	byPath := map[string]*Server{}
 	var paths []string
 	for _, s := range servers {
-		if len(s.Logs) == 1 && s.isFile() && byPath[s.path()] == nil {
-			byPath[s.path()], paths = s, append(paths, s.path())
+		if path := s.main().Path; byPath[path] == nil {
+			byPath[path], paths = s, append(paths, path)
 		}
 	}
 	for _, set := range ingest.Rotated(paths) {
@@ -128,10 +140,10 @@ func rotatedSets(servers []*Server, putInOrder func([]*Server) bool) (sets [][]*
 	return sets
 }
 
-// rotatedNames joins those pieces.
+// rotatedNames joins those that [joinPieces] has left apart. That is a guess, unless the rest of the cluster confirms it.
 func rotatedNames(servers []*Server) []*Server {
-	for _, pieces := range rotatedSets(servers, inTimeOrder) {
-		mayBeServers := logname.IsNumbered(pieces[len(pieces)-1].path()) // node.1 and node.2
+	for _, pieces := range rotatedSets(filesAmong(servers), inTimeOrder) {
+		mayBeServers := logname.IsNumbered(pieces[len(pieces)-1].main().Path) // node.1 and node.2
 		log := pieces[0]
 		for _, next := range pieces[1:] {
 			if mayBeServers && !seemPieces(log, next) || !mayBeOne(log, next) || overlap(log, next) {
@@ -162,13 +174,16 @@ func seemPieces(a, b *Server) bool {
 func inTimeOrder(pieces []*Server) bool {
 	rising := func() bool {
 		dated := slices.DeleteFunc(slices.Clone(pieces), func(s *Server) bool { return s.sum.first.Time == 0 })
-		return slices.IsSortedFunc(dated, olderFirst)
+		return slices.IsSortedFunc(dated, func(a, b *Server) int {
+			x, y := a.sum.first, b.sum.first
+			return cmp.Compare(decode.InYearNear(x, y.Time).Time, decode.InYearNear(y, x.Time).Time)
+		})
 	}
 	if rising() {
 		return true
 	}
 	older := pieces
-	if newest := ingest.PieceOf(pieces[len(pieces)-1].path()); newest.Current() {
+	if newest := ingest.PieceOf(pieces[len(pieces)-1].main().Path); newest.Current() {
 		older = pieces[:len(pieces)-1]
 	}
 	slices.Reverse(older)
@@ -178,7 +193,8 @@ func inTimeOrder(pieces []*Server) bool {
 // usualNames joins the logs that one server wrote side by side. The adapter must know the names of both files.
 func usualNames(servers []*Server) []*Server {
 	inFolder := map[string][]*Server{}
-	for _, s := range servers {
+	byPath := func(a, b *Server) int { return strings.Compare(a.path(), b.path()) } // however the arguments are ordered
+	for _, s := range slices.SortedStableFunc(slices.Values(servers), byPath) {
 		name, folder := logname.Base(s.path()), filepath.Dir(s.path())
 		if !slices.Contains(s.Adapter().Beside, name) || s.sum.first.Time == 0 || s.unread() || !s.isFile() {
 			continue
@@ -383,7 +399,7 @@ func sameNameBeside(servers []*Server) []*Server {
 // isAside reports whether a log can do no harm if it is taken for that of the wrong process. A step can, and so can a start
 // without data, which would become an accident.
 func (s *Server) isAside() bool {
-	return s.sum.steps == 0 && !slices.ContainsFunc(s.Logs, func(l *Log) bool { return l.events.emptied != 0 })
+	return s.sum.steps == 0 && !slices.ContainsFunc(s.entireLogs(), func(l *Log) bool { return l.events.emptied != 0 })
 }
 
 // sameOwnFolder joins logs without a step, such as that of a storage engine, to the only other log of their folder. Each

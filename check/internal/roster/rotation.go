@@ -1,0 +1,179 @@
+package roster
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/lists"
+)
+
+// A log in pieces is that log. This file joins the pieces before any sign is asked, and surveys them as one text. The survey
+// of a single piece only decides whether it goes on from the one before it.
+
+// joinPieces makes one log of the files that are named as one and adjoin.
+func joinPieces(servers []*Server) []*Server {
+	var sets [][]*Server
+	for _, alike := range byOrigin(servers) {
+		sets = append(sets, rotatedSets(alike, inTimeOrder)...)
+	}
+	breaks := breaksOf(sets)
+	if breaks != nil { // only the end of a piece shows where its pause begins
+		readAll(slices.Concat(sets...))
+		breaks = breaksOf(sets)
+	}
+	for _, pieces := range sets {
+		mayBeServers := logname.IsNumbered(pieces[len(pieces)-1].path()) // node.1 and node.2
+		log := pieces[0]
+		for _, next := range pieces[1:] {
+			if !log.sharesID(next) {
+				log.readAll()
+			}
+			if (seam{log, next, mayBeServers}).holds(breaks) {
+				log.takePiece(next)
+			} else {
+				log = next
+			}
+		}
+	}
+	servers = remaining(servers)
+	for _, s := range servers {
+		s.surveyAsOne()
+	}
+	return servers
+}
+
+// byOrigin divides the logs that may be pieces by their origins, where a file has several, as the journal of a host does.
+func byOrigin(servers []*Server) [][]*Server {
+	isDivided := map[string]bool{}
+	for _, s := range servers {
+		if !s.isFile() {
+			isDivided[ingest.PieceOf(s.path()).Log] = true
+		}
+	}
+	pieces := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool {
+		hasOtherFiles := !s.isFile() && serverOf(s.Logs[0]) != s.part().Origin() // see [sameOrigin]
+		return s.isRecording() || hasOtherFiles
+	})
+	return lists.GroupBy(pieces, func(s *Server) (origin ingest.Origin) {
+		if s.part() != nil && isDivided[ingest.PieceOf(s.path()).Log] {
+			origin = s.part().Origin()
+		}
+		return origin
+	})
+}
+
+func breaksOf(sets [][]*Server) (all []Pause) {
+	for _, pieces := range sets {
+		all = append(all, Breaks(logsOf(pieces))...)
+	}
+	return all
+}
+
+// sharesID reports whether two logs are each from one server, and give it the same id.
+func (s *Server) sharesID(other *Server) bool {
+	return !s.sum.Mixed() && !other.sum.Mixed() && shares(s.sum.raftNames(), other.sum.raftNames())
+}
+
+// seam is where the pieces so far meet the file with the next name.
+type seam struct {
+	log, next    *Server
+	mayBeServers bool // all files have numbers
+}
+
+// holds reports whether the log goes on in the next file. Another run begins in each of the breaks.
+func (m seam) holds(breaks []Pause) bool {
+	a, b := m.log, m.next
+	switch {
+	case a.system() != b.system(), areNamedApart(a, b), isOtherProgram(a, b), m.goesBack():
+		return false
+	case a.main().Empty() && len(a.Logs) == 1, b.main().Empty():
+		return !m.mayBeServers
+	case a.sum.Mixed(), b.sum.Mixed():
+		return m.keepsRun()
+	case !mayBeOne(a, b), m.mayBeServers && !seemPieces(a, b), !a.sharesID(b) && !m.adjoins():
+		return false
+	}
+	return m.keepsProcess() || !m.beginsAnew() && !m.pause().IsAmong(breaks)
+}
+
+func (m seam) pause() Pause {
+	end, first := ingest.Stamp{Time: m.log.sum.last}, m.next.sum.first
+	return Pause{decode.InYearNear(end, first.Time).Time, decode.InYearNear(first, end.Time).Time}
+}
+
+func (m seam) goesBack() bool {
+	p := m.pause()
+	return p.to != 0 && p.to < p.from-slack
+}
+
+func (m seam) adjoins() bool {
+	p := m.pause()
+	return p.from != 0 && p.to-p.from <= int64(time.Minute)
+}
+
+// keepsProcess reports whether the next file begins while a process runs: this program announces its start before its first step,
+// and that file does not.
+func (m seam) keepsProcess() bool {
+	return m.log.Logs[0].opening.hasStart && !m.next.Logs[0].opening.hasStart && m.adjoins()
+}
+
+// beginsAnew reports whether the next file may be the beginning of another run.
+func (m seam) beginsAnew() bool {
+	later := &m.next.sum.events
+	return later.beginsEmpty || later.afresh || later.beginAnew(&m.log.sum.events)
+}
+
+// keepsRun reports whether a log of several servers goes on. One of them may have lost its state, but in another run most have.
+func (m seam) keepsRun() bool {
+	a, b := &m.log.sum, &m.next.sum
+	if a.steps == 0 || b.steps == 0 {
+		return m.adjoins()
+	}
+	inBoth, goOn, isKnown := 0, 0, false
+	for who, later := range b.progress {
+		isKnown = isKnown || a.known[who.server]
+		if earlier := a.progress[who]; earlier != nil {
+			inBoth++
+			if later.goesOnFrom(earlier) {
+				goOn++
+			}
+		}
+	}
+	return isKnown && 2*goOn >= inBoth
+}
+
+// takePiece is [Server.take] for the next piece of a log.
+func (s *Server) takePiece(next *Server) {
+	next.Logs[0].continues = true
+	s.take(next)
+}
+
+// surveyAsOne surveys the pieces of a finished log as one text. The lines of a live log cannot be read again.
+func (s *Server) surveyAsOne() {
+	first := s.Logs[0]
+	if len(s.Logs) == 1 || first.kept != nil {
+		return
+	}
+	joined := *first
+	joined.pieces, joined.whole, joined.freed = slices.Clone(s.Logs), false, false
+	joined.Pauses = Pauses(s.Logs)
+	joined.read(joined.showsEnough, nil)
+	for _, piece := range s.Logs {
+		piece.joined = &joined
+	}
+	s.sumUp()
+}
+
+// entire returns the log of which l is a piece, or else l.
+func (l *Log) entire() *Log {
+	if l.joined != nil {
+		return l.joined
+	}
+	return l
+}
+
+// entireLogs returns the logs of the server, with each that is in pieces once.
+func (s *Server) entireLogs() []*Log { return slices.Compact(lists.Map(s.Logs, (*Log).entire)) }
