@@ -8,6 +8,7 @@ package kraftmetadata
 import (
 	"bytes"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -15,6 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/internal/asked"
+	"github.com/tracecheck/tracecheck/internal/dumps"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -58,6 +60,7 @@ type decoder struct {
 	snapshot bool   // the file that is printed is a snapshot
 	foreign  bool   // it belongs to another partition than the metadata log
 	folder   string // of the file; another folder means another server
+	copies   int    // how often a stream has gone back to offsets that it had dumped
 	end      uint64 // of the last batch, exclusive
 	hasEnd   bool
 	written  int64        // the time of the last batch, in ms since 1970; 0 if unknown
@@ -89,6 +92,8 @@ type decoder struct {
 
 	leaderless spec.ID             `state:"-"` // the controller that is noted to have no leader; usually Nil
 	described  *description        `state:"-"`
+	shown      dumps.Shown         `state:"-"`
+	isArranged bool                `state:"-"` // the key of the line says which replica and which kind of file it is from
 	files      map[string]*decoder `state:"-"`
 }
 
@@ -111,8 +116,13 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		}
 		return adapters.Outcome{}
 	}
-	if name, isOfFile := bytes.CutPrefix(rec.Key, []byte(metadatalog.KeyPrefix)); isOfFile {
-		return d.ofFile(name).text(rec, a)
+	if key, isOfFile := bytes.CutPrefix(rec.Key, []byte(metadatalog.KeyPrefix)); isOfFile {
+		name, kind, isArranged := bytes.Cut(key, []byte{0})
+		file := d.ofFile(name)
+		if file.isArranged = isArranged; isArranged {
+			file.enterSection(dumps.Kind(kind))
+		}
+		return file.text(rec, a)
 	}
 	return d.text(rec, a)
 }
@@ -166,7 +176,7 @@ func (d *decoder) text(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		a.Server = d.dumped()
 	}
 	switch d.own.Kind {
-	case kraft.BatchHeld, kraft.LeaderChangeHeld, kraft.RecordHeld, kraft.VotersHeld, kraft.SnapshotRecordHeld:
+	case kraft.BatchHeld, kraft.LeaderChangeHeld, kraft.RecordHeld, kraft.VotersHeld, kraft.SnapshotHeld, kraft.SnapshotRecordHeld:
 		d.own.Missed, d.missed = d.missed, false
 	}
 	if d.own.Kind == kraft.BatchHeld || d.own.Kind == kraft.LeaderChangeHeld {
@@ -206,6 +216,10 @@ func isFetched(node []byte) bool {
 
 // dumped returns the owner of the log in a dump. Unless that is named by its node id, it is no further server.
 func (d *decoder) dumped() spec.ID {
+	if d.copies > 0 {
+		const kept = 16 // a loop may never end
+		return d.group.StandIn(d.name + "#" + strconv.Itoa(2+(d.copies-1)%kept))
+	}
 	if _, isNode := number([]byte(d.name)); isNode {
 		return d.group.Server([]byte(d.name))
 	}
@@ -269,6 +283,7 @@ func sniff(lines [][]byte) int {
 			bytes.Contains(text, []byte(" LeaderChange: ")), bytes.Contains(text, []byte("_RECORD\",\"version\":")),
 			bytes.HasPrefix(text, []byte("log begins at offset ")) && len(text) < len(line),
 			bytes.HasPrefix(text, []byte("snapshot end offset: ")) && len(text) < len(line),
+			bytes.HasPrefix(text, []byte("leader-epoch-checkpoint: ")) && len(text) < len(line),
 			bytes.HasPrefix(text, []byte("quorum-state: ")) && len(text) < len(line),
 			bytes.HasPrefix(text, []byte("Dumping ")) && bytes.Contains(text, []byte("__cluster_metadata-")),
 			bytes.HasPrefix(text, []byte(asked.Controllers)) && bytes.Contains(text, []byte(`[{"address":`)),

@@ -53,6 +53,7 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 		if bytes.HasPrefix(rest, payloadKey[1:]) { // kafka-dump-log --skip-record-metadata
 			i = -1
 		} else {
+			d.missed = d.missed || bytes.Contains(rest, []byte(" keySize: -1 ")) // a control record has a key
 			return scan.Ignored("a control record, or one that is not decoded")
 		}
 	}
@@ -62,6 +63,9 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 	}
 	if !jsonline.IsValid(text) {
 		return d.unread("a metadata record cannot be read")
+	}
+	if d.dump && kind == kraft.RecordHeld {
+		d.shown.Decoded++
 	}
 	all := gjson.ParseBytes(text)
 	name := all.Get("type").String()

@@ -16,10 +16,10 @@ type Feed struct {
 	filling sync.WaitGroup
 }
 
-// Open returns a feed over the folders of one cluster, one per node.
+// Open returns a feed over the folders of one cluster, one per node. The dumps of a node may be several with its name.
 func Open(folders []*Folder) *Feed {
 	f := &Feed{current: new(chunk)}
-	for i, folder := range folders {
+	for i, folder := range arranged(folders) {
 		f.nodes = append(f.nodes, newNode(folder, i))
 	}
 	return f
@@ -56,6 +56,8 @@ func (f *Feed) Place(at uint64) (path string, offset uint64) {
 	switch {
 	case offset >= firstLine && n.folder.Address != "":
 		return n.folder.Address + "/" + AnswersFile, offset - firstLine
+	case offset > firstLine && n.folder.dump != nil:
+		return n.folder.dump.place(offset - firstLine)
 	case offset >= firstLine && n.folder.text != nil:
 		return n.folder.text.Path, offset - firstLine
 	case offset >= firstDirectory && offset-firstDirectory < uint64(len(n.folder.topics)):

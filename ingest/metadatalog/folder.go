@@ -15,6 +15,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/internal/dumps"
 )
 
 // A Folder is the metadata log of one node: its folder, a single file of that, or what a tool has printed of it.
@@ -25,12 +26,14 @@ type Folder struct {
 	Cluster string   // cluster.id; empty if it is unknown
 	Address string   // the address of the running quorum that it was copied from; empty for a disk
 
-	directory string       // directory.id; empty if it is unknown
-	segments  []file       // by their first offset
-	snapshots []file       // by their end offset
-	epochs    []listed     // from leader-epoch-checkpoint
-	state     string       // what quorum-state holds; empty if there is none
-	text      *ingest.File // AnswersFile, or the output of one of Kafka's tools; nil if there is neither
+	directory string           // directory.id; empty if it is unknown
+	segments  []file           // by their first offset
+	snapshots []file           // by their end offset
+	epochs    []listed         // from leader-epoch-checkpoint
+	state     string           // what quorum-state holds; empty if there is none
+	text      *ingest.File     // AnswersFile, or the output of one of Kafka's tools; nil if there is neither
+	sections  []*dumps.Section // of text, if that is a dump
+	dump      *dump            // in place of both, once a feed has arranged them
 	topics    []topicProof
 	diverged  *Folder // of a running quorum: what was fetched after a leader contradicted this copy; usually nil
 	whole     bool    // a node's complete folder, so a missing snapshot is really missing

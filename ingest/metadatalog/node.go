@@ -148,6 +148,9 @@ func (n *node) continueWith(part *Folder) {
 // begin says where the log begins and where the latest snapshot ends.
 func (n *node) begin() {
 	if len(n.part.segments) == 0 {
+		if len(n.part.epochs) > 0 { // whatever a node deletes, it keeps an active segment
+			n.waiting = append(n.waiting, ingest.Row{Lost: true, Aside: "leader-epoch-checkpoint lists records, but there is no segment; the *.log files were deleted, or not copied"})
+		}
 		return
 	}
 	n.end = n.part.segments[0].offset
@@ -162,12 +165,14 @@ func (n *node) begin() {
 	n.put(n.end, text)
 }
 
-// load reads the next batch, and opens the next segment if needed. At the end, pending stays false.
+// load reads the next batch, and opens the next segment if needed. At the end, and before a snapshot between two segments,
+// pending stays false.
 func (n *node) load() error {
 	wasCleaned := false // a segment is gone, which a snapshot has replaced
 	for {
 		if n.open == nil {
-			if n.segment == len(n.part.segments) {
+			isSnapshotDue := len(n.snapshots) > 0 && n.snapshots[0].offset <= n.end // a gap may follow
+			if n.segment == len(n.part.segments) || isSnapshotDue {
 				return nil
 			}
 			s := n.part.segments[n.segment]
@@ -190,6 +195,9 @@ func (n *node) load() error {
 			}
 			if s.offset != n.end { // a segment is missing; perhaps the log changed while it was copied
 				n.waiting = append(n.waiting, ingest.Row{Offset: uint64(n.end), Lost: true})
+				if s.offset > n.end { // no gap explains an overlap
+					n.put(s.offset, fmt.Sprintf("%slog goes on at offset %d", n.prefix, s.offset))
+				}
 				n.end = s.offset
 				return nil
 			}
@@ -227,6 +235,9 @@ func (n *node) load() error {
 }
 
 func (n *node) shut() {
+	if n.folder.dump != nil {
+		n.folder.dump.reader.Close()
+	}
 	if n.lines.source != nil {
 		n.lines.source.Close()
 	}

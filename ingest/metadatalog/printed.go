@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"regexp"
-	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/dumps"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
@@ -15,9 +14,9 @@ import (
 // the quorum that kafka-metadata-quorum prints. It passes each line on as a row, and the adapter kraftmetadata parses it.
 
 // Printed returns a folder that stands for the output of kafka-dump-log or kafka-metadata-quorum. Its lines become rows whose key
-// is KeyPrefix and the name of the node.
+// begins with KeyPrefix and the name of the node.
 func Printed(in ingest.File, node string) *Folder {
-	return &Folder{Path: in.Path, Node: node, Cluster: clusterIn(in), text: &in}
+	return &Folder{Path: in.Path, Node: node, Cluster: clusterIn(in), text: &in, sections: dumps.Scan(in)}
 }
 
 // KeyPrefix begins the key of a row that holds a line of text, so that it cannot be mistaken for the key of a record.
@@ -34,6 +33,9 @@ type textLines struct {
 
 // nextLine makes a row of the next line, or returns io.EOF.
 func (n *node) nextLine() (err error) {
+	if n.folder.dump != nil {
+		return n.nextDumped()
+	}
 	l := &n.lines
 	if n.folder.text == nil || l.ended {
 		return io.EOF
@@ -50,11 +52,10 @@ func (n *node) nextLine() (err error) {
 		l.source = nil
 		return err
 	}
-	if rest, isBatch := bytes.CutPrefix(rec.Data, []byte("baseOffset: ")); isBatch {
-		digits, _, _ := bytes.Cut(rest, []byte(" "))
-		l.offset, _ = strconv.ParseUint(string(digits), 10, 64) // the adapter reports a bad one
+	if base, isBatch := dumps.BaseOffset(rec.Data); isBatch {
+		l.offset = base
 	}
-	l.isAnswer = l.isAnswer || bytes.HasPrefix(rec.Data, []byte("LeaderId:")) || bytes.HasPrefix(rec.Data, []byte("NodeId")) || bytes.HasPrefix(rec.Data, clusterKey)
+	l.isAnswer = l.isAnswer || dumps.IsAnswer(rec.Data)
 	_, line := ingest.SplitRef(rec.Ref)
 	n.row, n.hasRow = ingest.Row{Offset: firstLine + line, Value: bytes.Clone(rec.Data), Key: l.key}, true
 	return nil
@@ -89,31 +90,21 @@ func clusterIn(in ingest.File) string {
 	return ""
 }
 
-// randomID matches the id of a topic, an incarnation or a directory, in JSON or in a row of describe --replication.
-var randomID = regexp.MustCompile(`(?:(?:Id|logDirs)":[ \[]?"|^\d+\s+)([\w-]{22})["\s]`)
-
 // IDs returns the ids of topics, incarnations and directories in a folder. They are drawn at random, so two folders that share one
 // are of one cluster. isLog is false if the folder has only answers.
 func (f *Folder) IDs() (ids map[string]bool, isLog bool) {
 	ids = map[string]bool{}
-	add := func(id string) {
-		if uuid, ok := metadata.ParseUUID(id); ok && [8]byte(uuid[:8]) != [8]byte{} { // Kafka reserves the small ones
-			ids[id] = true
-		}
-	}
-	add(f.directory)
+	dumps.AddID(ids, f.directory)
 	f.Walk(func(r *metadata.Record) {
 		if r.Type == metadata.Topic || r.Type == metadata.RegisterBroker {
-			add(cmp.Or(r.Topic, r.Incarnation).String())
+			dumps.AddID(ids, cmp.Or(r.Topic, r.Incarnation).String())
 		}
 	}, func([]byte) {})
 	n := newNode(f, 0)
 	for n.nextLine() == nil { // the check reports an error
 		line := n.row.Value
 		if at := bytes.Index(line, []byte(`Id":`)); at >= 0 || n.lines.isAnswer {
-			for _, match := range randomID.FindAllSubmatch(line[max(at, 0):], -1) {
-				add(string(match[1]))
-			}
+			dumps.AddIDs(ids, line[max(at, 0):])
 		}
 	}
 	return ids, len(f.segments) > 0 || !n.lines.isAnswer

@@ -90,7 +90,10 @@ func (m *Machine) logBegins(n *node, a *Action) {
 	// A leader with a snapshot does not serve offset 0. That is a LeaderChange, so a fetched log from 1 on has every metadata record.
 	isWhole := a.Offset == 0 || a.Offset == 1 && n.fetched
 	m.fetchesFrom(n, a.Offset, isWhole)
-	n.disk = diskLog{end: a.Offset, whole: isWhole}
+	before := n.disk
+	if n.disk = (diskLog{end: a.Offset, whole: isWhole}); a.Missed { // the same log goes on after a gap
+		n.disk.epoch, n.disk.ref, n.disk.contradicted = before.epoch, before.ref, before.contradicted
+	}
 	n.image, n.load = metadata.New(isWhole), nil
 	m.arrives(n, a.Offset)
 	truth := spec.Unknown
@@ -186,7 +189,7 @@ func (m *Machine) contiguous(n *node, a *Action) {
 func (m *Machine) epochRises(n *node, a *Action) {
 	d := &n.disk
 	truth := spec.Unknown
-	if d.known {
+	if d.known || d.epoch > 0 { // no gap explains a fall
 		truth = spec.Is(a.Epoch >= d.epoch)
 	}
 	if m.check(EpochsNeverFall, truth) {

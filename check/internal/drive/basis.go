@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,7 +27,7 @@ import (
 func (d *Driver) basis() assume.Basis {
 	t := d.trace
 	list := slices.Concat(t.sorted().Assumed, t.assumedOfLines(), d.sentOnce())
-	if logs, ok := t.Input.(interface{ Assumed() assume.List }); ok {
+	if logs, ok := t.lines().(interface{ Assumed() assume.List }); ok {
 		list = append(list, logs.Assumed()...)
 	}
 	if d.Report.Lines.Damaged > 0 && d.hasFinding(adapters.RecordsMissing) {
@@ -34,6 +35,9 @@ func (d *Driver) basis() assume.Basis {
 	}
 	if t.unnamedDisks && slices.ContainsFunc(d.Report.Findings, differsFromTheStart) {
 		list = append(list, oneClusterOfDisks)
+	}
+	if t.statesGuessed && slices.ContainsFunc(d.Report.Findings, isInAppendix) {
+		list = append(list, statesOfLogs)
 	}
 	return assume.Basis{List: list, LogOf: t.logOf}
 }
@@ -68,10 +72,11 @@ func (t *Trace) logOf(ref spec.Ref) string {
 	if kafka.Holds(ref) {
 		return ""
 	}
-	if logs, merged := t.Input.(*merge.Merge); merged {
+	in, ref := t.inputOf(ref)
+	if logs, merged := in.(*merge.Merge); merged {
 		return logs.LogOf(ref)
 	}
-	return t.Input.Place(ref).Source
+	return in.Place(ref).Source
 }
 
 // oneClusterOfDisks is a guess about Kafka's metadata logs if they have no id, and differ from their first record on.
@@ -82,6 +87,15 @@ var oneClusterOfDisks = assume.Assumption{
 }
 
 func differsFromTheStart(f *report.Finding) bool { return f.Rule == kraft.LogsMatch && f.Pos.Line == 0 }
+
+// statesOfLogs is a guess about the files quorum-state if they contradict server logs in other folders.
+var statesOfLogs = assume.Assumption{
+	Kind: assume.OneCluster, A: assume.Lines{To: inAppendix - 1}, B: assume.Lines{From: inAppendix},
+	Text:   "the files quorum-state are from the cluster of these logs",
+	Unless: "quorum-state is from another cluster; put it beside the log of its node, or name both with --cluster NAME=PATH",
+}
+
+func isInAppendix(f *report.Finding) bool { return f.Ref&inAppendix != 0 }
 
 // assumedOfLines returns the guesses about who wrote the lines of a log that may be several.
 func (t *Trace) assumedOfLines() (list assume.List) {
@@ -163,7 +177,7 @@ func (t *Trace) undivided() string {
 
 // notCompared returns the finding that shows the first guess or omission of the roster that prevents a pass.
 func (t *Trace) notCompared() []spec.Breach {
-	text := t.left().First(assume.Unchecked)
+	text := cmp.Or(t.sorted().Left.First(assume.Unreadable), t.left().First(assume.Unchecked))
 	if hiding := t.sorted().Assumed.MayHide(); hiding != nil {
 		text = hiding[0].Unless
 	}

@@ -30,6 +30,10 @@ func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Ch
 	if found.Silent != nil {
 		t.Name = found.Title()
 	}
+	if found.States != nil {
+		t.openStates(found.States)
+		t.statesGuessed = found.StatesGuessed
+	}
 	t.replicas = found.Replicas
 	if found.Data != nil {
 		t.data = found.Data

@@ -40,6 +40,13 @@ func (d *Driver) beginStory(o Options) {
 	if t.adapter.OwnLog {
 		d.Checker.Watch = seeUnlessOfTest(w)
 	}
+	if t.endsWithStates { // a file on a disk is no sign of life
+		d.Checker.Watch = func(a *spec.Action, b *spec.Book) {
+			if !t.readsAppendix {
+				w.See(a, b)
+			}
+		}
+	}
 }
 
 // seeUnlessOfTest returns [story.Watch.See] for the log of the user's own program. Once a second server writes into the same log,

@@ -23,8 +23,10 @@ type Trace struct {
 	replicas *kafka.Data // see [find.Trace.Replicas]
 	data     *kafka.Data // checked after the lines; may be nil
 
-	calls      decode.Input // read after Input; nil unless the calls of the run have their own files
-	readsCalls bool
+	appendix       decode.Input // read after Input; usually nil
+	readsAppendix  bool
+	endsWithStates bool // the appendix is the files quorum-state, and no calls
+	statesGuessed  bool // see [find.Trace.StatesGuessed]
 
 	resends *resends // nil unless the lines are the records of a topic
 
@@ -62,8 +64,8 @@ func (t *Trace) Place(ref spec.Ref) (at report.Position) {
 // Err returns the read error that ended the input early, or nil.
 func (t Trace) Err() error {
 	err := errors.Join(t.Input.Err(), t.err)
-	if t.calls != nil {
-		err = errors.Join(err, t.calls.Err())
+	if t.appendix != nil {
+		err = errors.Join(err, t.appendix.Err())
 	}
 	return t.userNames().InError(err)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+	"github.com/tracecheck/tracecheck/internal/assume"
 )
 
 // partitions takes Kafka's partition folders and segment files out of paths. It leaves the metadata log in rest.
@@ -93,10 +94,27 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 		if !hasMetadata {
 			to.Replicas = data
 		}
+		to.Cluster.Left = append(to.Cluster.Left, withoutSegments(clusters[id])...)
 		to.Data = data
 		to.Data.Assume(o.Assumed)
 	}
 	return traces
+}
+
+// withoutSegments returns the damage if a partition has had records, by the checkpoints of its disk, and has no segment. Whatever a
+// broker deletes, it keeps an active one.
+func withoutSegments(partitions []*logdir.Partition) (left assume.Omissions) {
+	for _, p := range partitions {
+		if len(p.Segments) > 0 || p.Dir.Address != "" {
+			continue
+		}
+		hadSegment := p.Dir.High[p.Name] > 0
+		p.Epochs(func(int64, int64) { hadSegment = true })
+		if hadSegment {
+			left.Add(assume.Unreadable, p.Path+" has no segment, although its checkpoints show that it had one; the *.log files were deleted, or not copied")
+		}
+	}
+	return left
 }
 
 // addTopics shows the metadata logs the topics of those log directories that have no metadata log among them.

@@ -3,6 +3,7 @@ package find
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -150,6 +151,23 @@ func shareAdapters(files []file) {
 		for p, a := range f.adapters {
 			f.adapters[p] = cmp.Or(a, known[p.Origin()])
 		}
+	}
+}
+
+// adoptQuietPieces takes apart a rotated piece in which no adapter recognises a line, if it has origins that the other pieces have.
+func adoptQuietPieces(files []file) {
+	for i := range files {
+		f := &files[i]
+		isSibling := func(other file) bool {
+			return len(other.parts) > 1 && ingest.PieceOf(other.Path).Log == ingest.PieceOf(f.Path).Log
+		}
+		if !f.unrecognised || !slices.ContainsFunc(files, isSibling) {
+			continue
+		}
+		f.parts = slices.DeleteFunc(slices.Collect(maps.Keys(f.adapters)), func(p *ingest.Part) bool { return f.adapters[p] == nil })
+		nameParts(f.parts)
+		slices.SortFunc(f.parts, func(a, b *ingest.Part) int { return cmp.Compare(a.Name, b.Name) })
+		f.unrecognised = len(f.parts) == 0
 	}
 }
 

@@ -50,6 +50,9 @@ func (o *Options) plan(files []file) (traces []*Trace, note string, err error) {
 		addReplayed(before, logs)
 	}
 	traces, note, err = o.planFiles(logs)
+	if !o.Separate {
+		before = attachStates(before, traces)
+	}
 	return append(before, traces...), note, err
 }
 
@@ -114,6 +117,7 @@ func (o *Options) planTogether(files []file) (traces []*Trace, note string, err 
 		return []*Trace{files[0].trace()}, "", nil
 	}
 	shareAdapters(files)
+	adoptQuietPieces(files)
 	return o.group(files)
 }
 

@@ -7,9 +7,8 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/kraftmetadata"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
-	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
 // This file decides which outputs of kafka-dump-log and kafka-metadata-quorum belong to the same KRaft quorum, and to which metadata
@@ -23,14 +22,18 @@ type quorum struct {
 	ids     map[string]bool
 	hasLog  bool // it has metadata records, and not only the answers of a tool
 	hasDisk bool
-	alone   *file // its only file, if that is text
+	alone   *printed // its only node, if that is text
 }
 
 // joinPrinted takes the output of those tools out of files, and adds it to the traces of metadata logs.
 func (o *Options) joinPrinted(disks []*Trace, files []file) (traces []*Trace, rest []file) {
 	rest = slices.DeleteFunc(slices.Clone(files), isPrintedMetadata)
-	if printed := len(files) - len(rest); o.Separate || o.OnlyLogs || printed == 0 || printed+len(disks) == 1 {
+	if o.OnlyLogs || len(rest) == len(files) {
 		return disks, files
+	}
+	nodes := o.byNode(slices.DeleteFunc(slices.Clone(files), func(f file) bool { return !isPrintedMetadata(f) }))
+	if o.Separate || len(nodes)+len(disks) == 1 {
+		return append(disks, lists.Map(nodes, func(p printed) *Trace { return p.byItself(p.trace()) })...), rest
 	}
 	var quorums []*quorum
 	for _, t := range disks {
@@ -40,19 +43,14 @@ func (o *Options) joinPrinted(disks []*Trace, files []file) (traces []*Trace, re
 			quorums = append(quorums, newQuorum(t, nil))
 		}
 	}
-	for _, f := range files {
-		if isPrintedMetadata(f) {
-			t := &Trace{Path: f.Path, Disks: []*metadatalog.Folder{metadatalog.Printed(f.File, cmp.Or(o.Servers[f.Path], f.Path))}}
-			t.Cluster.Name = o.stated(&roster.Log{Path: f.Path})
-			quorums = joinQuorum(quorums, newQuorum(t, &f))
-		}
+	for _, p := range nodes {
+		quorums = joinQuorum(quorums, newQuorum(p.trace(), &p))
 	}
 	askAboutDumps(quorums)
 	for _, q := range quorums {
 		t := q.trace
 		if q.alone != nil {
-			t = q.alone.trace()
-			t.Cluster = q.trace.Cluster
+			t = q.alone.byItself(t)
 		}
 		traces = append(traces, t)
 	}
@@ -63,7 +61,7 @@ func isPrintedMetadata(f file) bool {
 	return f.err == nil && len(f.parts) == 0 && f.adapter != nil && f.adapter.Adapter == &kraftmetadata.Adapter
 }
 
-func newQuorum(t *Trace, text *file) *quorum {
+func newQuorum(t *Trace, text *printed) *quorum {
 	q := &quorum{trace: t, cluster: t.Disks[0].Cluster, ids: map[string]bool{}, alone: text, hasDisk: text == nil}
 	for _, f := range t.Disks {
 		ids, isLog := f.IDs()
@@ -82,6 +80,8 @@ func joinQuorum(quorums []*quorum, added *quorum) (joined []*quorum) {
 		}
 		q.trace.Disks = append(q.trace.Disks, added.trace.Disks...)
 		q.trace.Cluster.Name = cmp.Or(q.trace.Cluster.Name, added.trace.Cluster.Name)
+		q.trace.Cluster.Assumed = append(q.trace.Cluster.Assumed, added.trace.Cluster.Assumed...)
+		q.trace.Cluster.Left = append(q.trace.Cluster.Left, added.trace.Cluster.Left...)
 		q.trace.SharesIDs = true
 		maps.Copy(q.ids, added.ids)
 		q.cluster, q.hasLog, q.hasDisk, q.alone = cmp.Or(q.cluster, added.cluster), q.hasLog || added.hasLog, q.hasDisk || added.hasDisk, nil

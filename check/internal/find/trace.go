@@ -19,6 +19,7 @@ type Trace struct {
 	Path       string // of a single file; "-" is standard input
 	Servers    []*roster.Server
 	Disks      []*metadatalog.Folder // one for each node
+	States     []*metadatalog.Folder // the files quorum-state beside the server logs; usually nil
 	Replicas   *kafka.Data           // the partitions whose replicas the report shows, whichever trace checks them; may be nil
 	Data       *kafka.Data           // partitions that belong to the same cluster; nil if there are none
 	ServerData *datacheck.Evidence   // data folders, backups and status output of the same cluster; nil if there are none
@@ -28,7 +29,8 @@ type Trace struct {
 
 	Silent []string // Path and the logs of its peers, if all of them are empty; otherwise nil
 
-	SharesIDs bool // Disks have random ids in common, so they are of one cluster even without its id
+	StatesGuessed bool // some of States lie apart from the logs, which are only the nearest
+	SharesIDs     bool // Disks have random ids in common, so they are of one cluster even without its id
 
 	Cluster roster.Cluster // as which its logs were sorted; zero for a file that was given alone
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
 // Disks collects what the module needs of the replicas of a metadata log. It grows with their epochs, and not with their records.
@@ -12,9 +13,10 @@ type Disks struct {
 	Size   int    // how many things it holds
 	Hidden string // why a change of voters may be missing; empty if nothing suggests that
 
-	runs    []*run
-	latest  map[spec.ID]*run
-	commits map[uint64]commit // the highest of each epoch
+	features *metadata.Image // of the records that set one
+	runs     []*run
+	latest   map[spec.ID]*run
+	commits  map[uint64]commit // the highest of each epoch
 }
 
 // run is the consecutive batches of one epoch in one replica.
@@ -27,6 +29,7 @@ type run struct {
 	isContinued bool // another run follows without a gap
 
 	hasLeaderChange bool
+	mayComeLate     bool      // that record is still to come, and is taken to be the first
 	election        *election // nil unless that record is shown in full
 	changes         []write   // its records of voters
 }
@@ -54,6 +57,7 @@ type commit struct {
 func (d *Disks) See(nodes Nodes, s Source, a *kraft.Action) {
 	if d.latest == nil {
 		d.latest, d.commits = map[spec.ID]*run{}, map[uint64]commit{}
+		d.features = metadata.New(false)
 	}
 	if a.Missed {
 		d.Hidden = "records of the metadata log are missing"
@@ -63,12 +67,20 @@ func (d *Disks) See(nodes Nodes, s Source, a *kraft.Action) {
 		delete(d.latest, s.Writer)
 	case kraft.BatchHeld, kraft.LeaderChangeHeld:
 		d.batch(nodes, s, a)
+	case kraft.RecordHeld, kraft.SnapshotRecordHeld:
+		if a.Record.Type == metadata.FeatureLevel {
+			d.features.Apply(a.Record, s.Ref)
+		}
 	case kraft.VotersHeld:
 		d.voters(nodes, s, a.Set, a.Offset)
 	case kraft.SnapshotHeld, kraft.QuorumDescribed:
 		if a.Offset > d.commits[a.Epoch].end {
 			d.commits[a.Epoch] = commit{s, a.Offset}
 		}
+	}
+	// An old controller hears that it leads a moment before the LeaderChange is appended, and may write first.
+	if r := d.latest[s.Writer]; r != nil && !r.hasLeaderChange && !r.isCut() && d.features.Before39() {
+		r.hasLeaderChange, r.mayComeLate = true, true
 	}
 }
 
@@ -77,18 +89,18 @@ func (d *Disks) batch(nodes Nodes, s Source, a *kraft.Action) {
 	if r != nil && (a.Fresh || a.Base != r.end) {
 		r = nil
 	}
-	if r == nil || r.epoch != a.Epoch || isLeaderChange {
+	if r == nil || r.epoch != a.Epoch || isLeaderChange && !r.mayComeLate {
 		if r != nil {
 			r.isContinued = true
 		}
 		r = &run{first: s, holder: nodes.Number(s.Writer), epoch: a.Epoch, start: a.Base, before: r, hasLeaderChange: isLeaderChange}
-		if c := a.Change; c.Granting.Len() > 0 {
-			r.election = &election{nodes.Number(c.Leader), nodes.Numbers(c.Voters), nodes.Numbers(c.Granting)}
-		}
 		d.runs, d.latest[s.Writer] = append(d.runs, r), r
 		d.Size++
 	}
-	r.last, r.end = s, a.Offset
+	if c := a.Change; c.Granting.Len() > 0 {
+		r.election = &election{nodes.Number(c.Leader), nodes.Numbers(c.Voters), nodes.Numbers(c.Granting)}
+	}
+	r.last, r.end, r.mayComeLate = s, a.Offset, r.mayComeLate && !isLeaderChange
 	if a.Lists {
 		d.voters(nodes, s, a.Set, a.Base)
 	}

@@ -11,12 +11,14 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
 // disksOf reads the synthetic logs of the nodes 1, 2 and so on. Each digit in a list is a node. The words are:
 //
 //	L5:21:123  a LeaderChange of epoch 5, granted by its leader 2 and by 1, among the voters 1, 2 and 3
 //	D5, V5:12  data, and a record of voters
+//	M11        a record that sets metadata.version, in the batch before
 //	S5, @9     a snapshot that ends here, and a jump to offset 9
 func disksOf(logs ...string) *Disks {
 	d, g := &Disks{}, new(spec.Groups).Get("", spec.Profile{}, 0)
@@ -42,6 +44,9 @@ func disksOf(logs ...string) *Disks {
 				}
 			case 'S':
 				a.Kind, a.Offset = kraft.SnapshotHeld, end
+			case 'M':
+				a.Kind, a.Offset = kraft.RecordHeld, end
+				a.Record = &metadata.Record{Type: metadata.FeatureLevel, Name: "metadata.version", Level: int16(a.Epoch)}
 			case '@':
 				a.Kind, a.Offset = kraft.LogBegins, a.Epoch
 			}
@@ -91,6 +96,9 @@ func TestDisks(t *testing.T) {
 		"lacks many epochs":             {"* | * | L1:12:123 L10:32:123", "GrantVote(2, the request of 3 in epoch 10)"},
 		"two voters at once":            {"* V9:12345", "ChangeVoters(1, 1..5)"},
 		"an epoch without LeaderChange": {"* D10", "AppendData(1)"},
+		"records first, in Kafka 3.5":   {"D2 M11 L2:21:123 D2 D3 L3:12:123 | D2 M11", ""},
+		"records first, in Kafka 3.9":   {"* M21 D10 L10:21:123", "AppendData(1)"},
+		"records first, no majority":    {"* M11 D10 L10:2:123", "BecomeLeader(2)"},
 		"an epoch that falls":           {"* L12:12:123 L11:12:123", "HasLastEpoch(1, 12)"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -77,6 +77,9 @@ func (s *Server) sharesID(other *Server) bool {
 	return !s.sum.Mixed() && !other.sum.Mixed() && shares(s.sum.raftNames(), other.sum.raftNames())
 }
 
+// hasOnlyText reports whether the logs have neither a time nor a step, as an empty file or a part of a banner.
+func (s *Server) hasOnlyText() bool { return s.sum.first.Time == 0 && s.sum.steps == 0 }
+
 // seam is where the pieces so far meet the file with the next name.
 type seam struct {
 	log, next    *Server
@@ -89,14 +92,14 @@ func (m seam) holds(breaks []Pause) bool {
 	switch {
 	case a.system() != b.system(), areNamedApart(a, b), isOtherProgram(a, b), m.goesBack():
 		return false
-	case a.main().Empty() && len(a.Logs) == 1, b.main().Empty():
+	case a.hasOnlyText(), b.hasOnlyText():
 		return !m.mayBeServers
 	case a.sum.Mixed(), b.sum.Mixed():
 		return m.keepsRun()
 	case !mayBeOne(a, b), m.mayBeServers && !seemPieces(a, b), !a.sharesID(b) && !m.adjoins():
 		return false
 	}
-	return m.keepsProcess() || !m.beginsAnew() && !m.pause().IsAmong(breaks)
+	return (m.keepsProcess() || !m.beginsAnew()) && !m.pause().IsAmong(breaks)
 }
 
 func (m seam) pause() Pause {
@@ -114,10 +117,13 @@ func (m seam) adjoins() bool {
 	return p.from != 0 && p.to-p.from <= int64(time.Minute)
 }
 
-// keepsProcess reports whether the next file begins while a process runs: this program announces its start before its first step,
-// and that file does not.
+// keepsProcess reports whether the next file begins while a process runs.
 func (m seam) keepsProcess() bool {
-	return m.log.Logs[0].opening.hasStart && !m.next.Logs[0].opening.hasStart && m.adjoins()
+	if p := m.pause(); m.log.sum.steps == 0 && p.to-p.from <= slack { // it is still starting
+		return true
+	}
+	// This program announces its start before its first step, and the next file does not.
+	return m.log.sum.opening.hasStart && !m.next.sum.opening.hasStart && m.adjoins()
 }
 
 // beginsAnew reports whether the next file may be the beginning of another run.

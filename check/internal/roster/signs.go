@@ -175,8 +175,8 @@ func inTimeOrder(pieces []*Server) bool {
 	rising := func() bool {
 		dated := slices.DeleteFunc(slices.Clone(pieces), func(s *Server) bool { return s.sum.first.Time == 0 })
 		return slices.IsSortedFunc(dated, func(a, b *Server) int {
-			x, y := a.sum.first, b.sum.first
-			return cmp.Compare(decode.InYearNear(x, y.Time).Time, decode.InYearNear(y, x.Time).Time)
+			x, y := a.sum.first, b.sum.first // one log may have both whole seconds and finer times
+			return cmp.Compare(decode.InYearNear(x, y.Time).Time+max(x.Grain-1, 0), decode.InYearNear(y, x.Time).Time)
 		})
 	}
 	if rising() {

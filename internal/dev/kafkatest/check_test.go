@@ -67,6 +67,7 @@ func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	compare(t, folder)
 	c.holdToTruth(t, folder)
 	c.holdToModule(t, folder, s)
+	c.holdDumpsToDisks(t, folder)
 	if out, _ := exec.Command(c.binary, "check", filepath.Join(folder, "live")).CombinedOutput(); !bytes.HasPrefix(out, []byte("conforms: kraft://")) || bytes.Contains(out, []byte(" traces: ")) {
 		t.Errorf("want one report about the running quorum, got\n%s", out)
 	}

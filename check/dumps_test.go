@@ -1,0 +1,168 @@
+package check
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/dev/inputtest"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// dumpedSections returns what kafka-dump-log has printed of each file of some real disks. Paths and secrets are replaced.
+func dumpedSections(t *testing.T, name string) (sections []string) {
+	for _, f := range unpackedFiles(t, "testdata/dumps/"+name+"/*") {
+		for _, text := range strings.Split(string(f.Text), "Dumping ")[1:] {
+			sections = append(sections, "Dumping "+text)
+		}
+	}
+	return sections
+}
+
+func pipedDumps(sections ...string) *report.Report {
+	return Reader(strings.NewReader(strings.Join(sections, "")), "<stdin>", Options{})
+}
+
+func uncheckedTopics(r *report.Report) (topics []string) {
+	for _, a := range r.Summary.Aspects {
+		if !a.Checked {
+			topics = append(topics, a.Topic)
+		}
+	}
+	return topics
+}
+
+func TestTheDumpsOfANodeAreItsDisk(t *testing.T) {
+	all := dumpedSections(t, "scram") // three segments, and a snapshot that lacks a credential
+	a, b, c, snapshot := all[0], all[1], all[2], all[3]
+	for _, order := range [][]string{all, {snapshot, c, b, a}, {b, snapshot, a, c}, slices.Concat(all, all)} {
+		assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(order...)}))
+	}
+	for _, pattern := range []string{"n4-%020d.txt", "part%d"} {
+		var files []inputtest.File
+		for i, text := range all {
+			files = append(files, inputtest.File{Name: fmt.Sprintf(pattern, 3-i), Text: []byte(text)})
+		}
+		reports := reportsOn(t, files, nil)
+		require.Equal(t, []string{"violation", "D13"}, gistOf(reports))
+		at := reports[0].Findings[0].Pos
+		assert.Equal(t, files[3].Name+":62", fmt.Sprint(filepath.Base(at.Source), ":", at.Line))
+	}
+
+	without := func(pattern, text string) string { return regexp.MustCompile(pattern).ReplaceAllString(text, "") }
+	for name, test := range map[string]struct {
+		text      string
+		verdict   replay.Verdict
+		unchecked string
+	}{
+		"no snapshot":                   {c + a + b, replay.Conforms, "disk"},
+		"a log that does not reach it":  {a + b + snapshot, replay.Conforms, "snapshots"},
+		"no first segment":              {b + c + snapshot, replay.Conforms, "snapshots"},
+		"a log without the decoder":     {without(` payload: .*`, a+b+c) + snapshot, replay.Conforms, "contents"},
+		"a snapshot without it":         {a + b + c + without(` payload: .*`, snapshot), replay.Conforms, "snapshots"},
+		"only the heads of batches":     {without(`(?m)^\|.*\n`, a+b+c+snapshot), replay.Conforms, replay.TopicElections},
+		"no record before the snapshot": {a + b + without(`\| offset: 315 .*\n`, c) + snapshot, replay.Conforms, "snapshots"},
+		"a missing segment":             {a + c, replay.DamagedInput, "disk"},
+		"one that may have been purged": {a + c + snapshot, replay.Inconclusive, "snapshots"},
+	} {
+		r := pipedDumps(test.text)
+		assert.Equal(t, test.verdict, r.Summary.Verdict, name)
+		assert.Contains(t, uncheckedTopics(r), test.unchecked, name)
+	}
+}
+
+func TestASegmentThatIsDumpedAgain(t *testing.T) {
+	lost := dumpedSections(t, "lost-topic")
+	leader, deposed := lost[0], lost[1]
+	again := pipedDumps(leader, leader, leader)
+	assert.Equal(t, replay.Conforms, again.Summary.Verdict)
+	assert.Equal(t, pipedDumps(leader).Summary.Servers, again.Summary.Servers)
+
+	replaced := pipedDumps(deposed, leader)
+	assert.Equal(t, replay.Conforms, replaced.Summary.Verdict)
+	assert.Contains(t, notesAbout(replaced, "dropped"), "created topic ledger")
+
+	const ofLeader = "Dumping /var/lib/kafka/__cluster_metadata-0/00000000000000000025-0000000002.checkpoint\nSnapshot end offset: 25, epoch: 2\n"
+	assert.Equal(t, replay.Conforms, pipedDumps(deposed, ofLeader, leader).Summary.Verdict)
+	assert.Equal(t, replay.Violation, pipedDumps(deposed, ofLeader).Summary.Verdict)
+
+	changed := regexp.MustCompile(`crc: \d+`).ReplaceAllString(leader, "crc: 7")
+	assert.Equal(t, replay.Violation, pipedDumps(leader, changed).Summary.Verdict)
+	assert.Equal(t, replay.Violation, pipedDumps("ClusterId: c\n", leader, changed).Summary.Verdict, "read as it stands")
+
+	strangers := pipedDumps(dumpedSections(t, "standalone")...)
+	assert.Equal(t, replay.Inconclusive, strangers.Summary.Verdict)
+	assert.Equal(t, "K23", strangers.Findings[0].Rule.ID)
+}
+
+func TestAMissingSegmentIsDamage(t *testing.T) {
+	// withGap takes the second to fourth batch out of the log of node 1.
+	withGap := func(t *testing.T, firstEpoch uint32) *report.Report {
+		lostTopic(t)
+		segment := func(offset uint64) string { return fmt.Sprintf("node1/%s/%020d.log", metadataLog, offset) }
+		text, err := os.ReadFile(segment(0))
+		require.NoError(t, err)
+		var batches [][]byte
+		for len(text) > 0 {
+			size := 12 + binary.BigEndian.Uint32(text[8:])
+			batches, text = append(batches, text[:size]), text[size:]
+		}
+		binary.BigEndian.PutUint32(batches[0][12:], firstEpoch)
+		require.NoError(t, os.WriteFile(segment(0), batches[0], 0o600))
+		require.NoError(t, os.WriteFile(segment(binary.BigEndian.Uint64(batches[4])), bytes.Join(batches[4:], nil), 0o600))
+		return onlyReport(t, "node1")
+	}
+	remove := func(t *testing.T, pattern string) {
+		lostTopic(t)
+		paths, _ := filepath.Glob(pattern)
+		require.NotEmpty(t, paths)
+		for _, path := range paths {
+			require.NoError(t, os.RemoveAll(path))
+		}
+	}
+	t.Run("in the middle", func(t *testing.T) { assert.Equal(t, 3, withGap(t, 1).ExitCode()) })
+	t.Run("no excuse for an epoch that falls", func(t *testing.T) { assert.Contains(t, gistOf([]*report.Report{withGap(t, 14)}), "K20") })
+	t.Run("all of the metadata log", func(t *testing.T) {
+		remove(t, "node1/*/*.log")
+		assert.Equal(t, 3, onlyReport(t, "node1").ExitCode())
+	})
+	t.Run("all of a partition", func(t *testing.T) {
+		remove(t, "node10/ledger-0/*.log")
+		require.NoError(t, os.WriteFile("node10/ledger-0/leader-epoch-checkpoint", []byte("0\n1\n0 0\n"), 0o600))
+		r := onlyReport(t, "node10")
+		assert.Equal(t, 3, r.ExitCode())
+		assert.Contains(t, r.Findings[0].Message, "ledger-0 has no segment")
+	})
+	t.Run("not if the partition was not copied", func(t *testing.T) {
+		remove(t, "node10/ledger-0")
+		assert.Equal(t, 0, onlyReport(t, "node10").ExitCode())
+	})
+}
+
+func TestQuorumStateBesideTheLogs(t *testing.T) {
+	var logs []inputtest.File
+	for i, f := range unpackedFiles(t, "testdata/side-by-side/*/server.log.gz") {
+		logs = append(logs, inputtest.File{Name: fmt.Sprintf("node%d/server.log", i+1), Text: f.Text})
+	}
+	alone := reportsOn(t, logs, nil)
+	with := func(folder string, leader, epoch int) []*report.Report {
+		text := fmt.Appendf(nil, `{"leaderId":%d,"leaderEpoch":%d,"votedId":-1,"data_version":1}`, leader, epoch)
+		return reportsOn(t, append(slices.Clone(logs), inputtest.File{Name: folder + "/quorum-state", Text: text}), nil)
+	}
+	for _, agreeing := range [][]*report.Report{with("node2", 3, 7), with("node1", 3, 4), with("node2", 2, 99), with("elsewhere", 3, 7)} {
+		assert.Equal(t, gistOf(alone), gistOf(agreeing))
+		assert.Len(t, incidentsIn(agreeing), len(incidentsIn(alone)))
+	}
+	assert.Contains(t, gistOf(with("node2", 2, 7)), "I01")
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOf(with("elsewhere", 2, 7)))
+}

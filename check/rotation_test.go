@@ -1,0 +1,161 @@
+package check
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/dev/inputtest"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// sampleFiles returns the files that match a pattern in the samples, unpacked.
+func sampleFiles(t *testing.T, pattern string) (files []inputtest.File) {
+	return unpackedFiles(t, filepath.Join("../samples", pattern))
+}
+
+func unpackedFiles(t *testing.T, pattern string) (files []inputtest.File) {
+	paths, _ := filepath.Glob(pattern)
+	require.NotEmpty(t, paths, pattern)
+	for _, path := range paths {
+		f := inputtest.File{Name: string(bytes.TrimSuffix([]byte(filepath.Base(path)), []byte(".gz")))}
+		require.NoError(t, (&Job{Path: path}).Lines(func(line []byte) { f.Text = append(append(f.Text, line...), '\n') }))
+		files = append(files, f)
+	}
+	return files
+}
+
+// gistOf returns the verdicts, the broken rules and the health of some reports.
+func gistOf(reports []*report.Report) (gist []string) {
+	for _, r := range reports {
+		gist = append(gist, string(r.Summary.Verdict))
+		for _, f := range r.Findings {
+			if f.Verdict() == replay.Violation {
+				gist = append(gist, f.Rule.ID)
+			}
+		}
+		if r.Health != nil {
+			gist = append(gist, fmt.Sprint(r.Health.Groups[0].Word))
+		}
+	}
+	return slices.Compact(gist)
+}
+
+// rotatedAt cuts a file before some lines. So many lines are lost at each seam, or repeated if the number is negative.
+func rotatedAt(f inputtest.File, lost int, cuts ...int) (pieces []inputtest.File) {
+	lines, from := slices.Collect(bytes.Lines(f.Text)), 0
+	for i, to := range slices.Sorted(slices.Values(cuts)) {
+		pieces = append(pieces, inputtest.File{Name: fmt.Sprint(f.Name, ".", len(cuts)-i), Text: bytes.Join(lines[min(from, to):to], nil)})
+		from = min(max(to+lost, 0), len(lines))
+	}
+	return append(pieces, inputtest.File{Name: f.Name, Text: bytes.Join(lines[from:], nil)})
+}
+
+var timeOfRecord = regexp.MustCompile(`^\{|\d\d:\d\d:\d\d`)
+
+// recordStarts returns the lines before which a logger may rotate. It writes a message of several lines at once.
+func recordStarts(f inputtest.File) (starts []int) {
+	for i, line := range bytes.Split(f.Text, []byte("\n")) {
+		if timeOfRecord.Match(line) {
+			starts = append(starts, i)
+		}
+	}
+	return starts
+}
+
+func TestALogInPiecesIsThatLog(t *testing.T) {
+	t.Parallel()
+	runs := 25
+	if testing.Short() {
+		runs = 2
+	}
+	for _, sample := range []string{
+		"etcd-raft/crash/trace.*", "etcd-raft/mutant-double-vote/trace.*", "kraft/4.4-leader-killed/trace.*", "kraft/4.4-membership-nodes/nodes/*",
+		"etcd-server/3.4-old-copies/trace/*", "hashicorp/vault-2.0-forced/trace/*", "hashicorp/consul-1.7-healthy-debug/trace/*",
+		"nats-jetstream/2.15-members/trace/*", "dragonboat/4.0-healthy/trace/*",
+	} {
+		random, logs := rand.New(rand.NewPCG(1, 2)), sampleFiles(t, sample)
+		whole := gistOf(reportsOn(t, logs, nil))
+		for range runs {
+			var exact, inexact []inputtest.File
+			var cuts []int
+			lost := random.IntN(11) - 5
+			for _, f := range logs {
+				starts := recordStarts(f)
+				a, b := starts[random.IntN(len(starts))], starts[random.IntN(len(starts))]
+				exact, inexact, cuts = append(exact, rotatedAt(f, 0, a, b)...), append(inexact, rotatedAt(f, lost, a, b)...), append(cuts, a, b)
+			}
+			assert.Equal(t, whole, gistOf(reportsOn(t, exact, nil)), "%s at %v", sample, cuts)
+			if whole[0] != string(replay.Violation) {
+				assert.NotContains(t, verdictsOf(reportsOn(t, inexact, nil)), replay.Violation, "%s at %v, %d lines lost", sample, cuts, lost)
+			}
+		}
+	}
+}
+
+func TestARotationJustBeforeTheFault(t *testing.T) {
+	t.Parallel()
+	for i, f := range append(sampleFiles(t, "etcd-raft/mutant-*/trace.*"), sampleFiles(t, "kraft/3.9-wiped-static/trace.*")...) {
+		whole := reportsOn(t, []inputtest.File{f}, nil)
+		require.Equal(t, 1, report.ExitCodeOf(whole))
+		assert.Equal(t, gistOf(whole), gistOf(reportsOn(t, rotatedAt(f, 0, int(whole[0].Findings[0].Pos.Line)-1), nil)), "sample %d", i)
+	}
+}
+
+func TestRunsThatAreNamedLikePieces(t *testing.T) {
+	for _, pair := range [][2]string{{"etcd-raft/crash", "etcd-raft/split-vote"}, {"kraft/4.4-leader-killed", "kraft/4.4-snapshots"}} {
+		a, b := sampleFiles(t, pair[0]+"/trace.*")[0].Text, sampleFiles(t, pair[1]+"/trace.*")[0].Text
+		for _, texts := range [][2][]byte{{a, b}, {b, a}} {
+			runs := []inputtest.File{{Name: "raft.log.1", Text: texts[0]}, {Name: "raft.log", Text: texts[1]}}
+			assert.Equal(t, []replay.Verdict{replay.Conforms, replay.Conforms}, verdictsOf(reportsOn(t, runs, nil)), pair)
+		}
+	}
+}
+
+func TestServersThatAreNamedLikePieces(t *testing.T) {
+	logs := sampleFiles(t, "etcd-server/3.4-old-copies/trace/*")
+	whole := gistOf(reportsOn(t, logs, nil))
+	for i := range logs {
+		logs[i].Name = fmt.Sprint("raft.log.", i+1)
+	}
+	assert.Equal(t, whole, gistOf(reportsOn(t, logs, nil)))
+}
+
+func TestAFileThatIsNamedTwice(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, inputtest.Save(folder, sampleFiles(t, "etcd-raft/crash/trace.*")))
+	t.Chdir(folder)
+	assert.Equal(t, onlyReport(t, "trace.ndjson").Lines, onlyReport(t, "trace.ndjson", "./trace.ndjson", folder).Lines)
+}
+
+func TestLogsSideBySideInAnyOrder(t *testing.T) {
+	servers, _ := filepath.Glob("testdata/side-by-side/*/server.log.gz")
+	controllers, _ := filepath.Glob("testdata/side-by-side/*/controller.log.gz")
+	for _, paths := range [][]string{slices.Concat(servers, controllers), slices.Concat(controllers, servers)} {
+		assert.Equal(t, replay.Conforms, onlyReport(t, paths...).Summary.Verdict)
+	}
+}
+
+// TestJournalsAcrossNewYear reads real journals of Consul and Nomad, whose times are shifted.
+func TestJournalsAcrossNewYear(t *testing.T) {
+	whole := unpackedFiles(t, "testdata/new-year/*")
+	banner := regexp.MustCompile(`.*Region: global`).FindIndex(whole[0].Text)
+	at := bytes.Count(whole[0].Text[:banner[0]], []byte("\n"))
+	withQuietPiece := append(rotatedAt(whole[0], 0, at, at+2), whole[1:]...)
+	for _, files := range [][]inputtest.File{whole, withQuietPiece} {
+		reports := reportsOn(t, files, nil)
+		assert.Equal(t, []string{"conforms", "works", "conforms", "works"}, gistOf(reports))
+		for _, i := range incidentsIn(reports) {
+			assert.WithinDuration(t, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), time.Unix(0, i.From.Time), time.Hour)
+		}
+	}
+}
