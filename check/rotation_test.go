@@ -121,6 +121,19 @@ func TestRunsThatAreNamedLikePieces(t *testing.T) {
 	}
 }
 
+func TestAPieceThatBeginsWithALaggingServer(t *testing.T) {
+	piece := func(name string, lagging, term int) inputtest.File {
+		text := []byte(`{"tracecheck":1,"voters":["a","b","c"]}` + "\n")
+		for i, term := range []int{lagging, term, term} {
+			text = fmt.Appendf(text, `{"server":"%c","role":"follower","term":%d,"votedFor":null,"commitIndex":0,"log":[]}`+"\n", 'a'+i, term)
+		}
+		return inputtest.File{Name: name, Text: text}
+	}
+	reports := reportsOn(t, []inputtest.File{piece("states.2", 1, 1), piece("states.1", 1, 2), piece("states", 1, 3)}, nil)
+	require.Len(t, reports, 1)
+	assert.Regexp(t, `states.2 \+ .*states.1 \+ `, reports[0].Files)
+}
+
 func TestServersThatAreNamedLikePieces(t *testing.T) {
 	logs := sampleFiles(t, "etcd-server/3.4-old-copies/trace/*")
 	whole := gistOf(reportsOn(t, logs, nil))

@@ -167,6 +167,11 @@ func (d *decoder) text(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	switch {
 	case d.own.Kind == kraft.QuorumDescribed, d.own.Kind == kraft.ReplicaDescribed, d.own.Kind == kraft.VotersDescribed:
 		a.Server = d.leader
+	case d.own.Kind == kraft.QuorumStateHeld && d.isStrangerToLogs(server): // it only shows a leader, and is no further server
+		if d.own.Leader == spec.Nil {
+			return scan.Ignored("the quorum-state of an unknown node, without a leader")
+		}
+		a.Server, d.own.Vote = d.own.Leader, kraft.Vote{}
 	case len(server) > 0:
 		a.Server = d.holder(server)
 	default:
@@ -184,6 +189,11 @@ func (d *decoder) text(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	}
 	a.Own = &d.own
 	return out
+}
+
+// isStrangerToLogs reports whether the trace has begun with server logs, and those do not name a node.
+func (d *decoder) isStrangerToLogs(node []byte) bool {
+	return d.group.Shows != shows && d.group.Find(string(node)) == spec.Nil
 }
 
 func (d *decoder) noteDamage(server spec.ID) {

@@ -48,7 +48,7 @@ func inOrderOfRun(pieces []*Server) bool {
 		older = pieces[:len(pieces)-1]
 	}
 	last := older[len(older)-1]
-	if last.isRecording() && last.goesOnIn(older[0]) {
+	if last.isRecording() && last.goesOnIn(older[0]) && !older[0].sharesRunWith(last) {
 		slices.Reverse(older)
 	}
 	return true
@@ -68,10 +68,17 @@ func (s *Server) goesOnIn(next *Server) bool {
 		return false
 	case first.hasHeader && !later.hasHeader: // another run or another process would have written its own
 		return true
+	case s.sharesRunWith(next): // its first line may be that of a server which lags
+		return true
 	}
 	piece := ingest.PieceOf(next.path())
 	mayBeOtherServer := !piece.Current() && !s.sum.Mixed() && !shares(s.ownNames(), next.ownNames()) // node.2 and node.1
 	return !mayBeOtherServer && slices.Compare(later.position, first.position) > 0
+}
+
+// sharesRunWith reports whether the servers of one file go on in another.
+func (s *Server) sharesRunWith(next *Server) bool {
+	return s.sum.Mixed() && next.sum.Mixed() && seam{log: s, next: next}.keepsRun()
 }
 
 // guessOfPieces returns the guess on which the findings of a recording, or of any log of several servers, rest if a piece in its middle is missing.

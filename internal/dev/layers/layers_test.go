@@ -38,7 +38,7 @@ var may = map[string][]string{
 	"invariants":  {"spec"},
 	"replay":      {"stall", "startover", "invariants", "judge", "assume", "spec"},
 	"order":       {"spec"},
-	"ingest":      {"skipped", "recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
+	"ingest":      {"dumps", "skipped", "recordjson", "asked", "systems", "survivors", "states", "advice", "assume", "spec"},
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"envelope", "systems", "ingest", "spec"},
@@ -51,11 +51,12 @@ var may = map[string][]string{
 	"envelope":    {},                                                               // adapters/internal/envelope
 	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // adapters/internal/rows
 	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // adapters/internal/draft
-	"adapters/*":  {"header", "envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
-	"asked":       {},       // internal/asked
-	"jepsen":      {},       // internal/jepsen
-	"recordjson":  {"spec"}, // internal/recordjson
-	"skipped":     {},       // internal/skipped
+	"adapters/*":  {"header", "envelope", "rows", "draft", "fragment", "dumps", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
+	"asked":       {},                 // internal/asked
+	"jepsen":      {},                 // internal/jepsen
+	"dumps":       {"ingest", "spec"}, // internal/dumps
+	"recordjson":  {"spec"},           // internal/recordjson
+	"skipped":     {},                 // internal/skipped
 	"oldnames":    {},
 	"census":      {}, // internal/census
 	"stall":       {"spec"},
@@ -70,7 +71,7 @@ var may = map[string][]string{
 	"assume":      {"spec"},                      // internal/assume
 	"judge":       {"assume"},                    // internal/judge
 	"report":      {"stall", "huntstep", "health", "assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
-	"check":       {"recording", "oldnames", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
+	"check":       {"dumps", "recording", "oldnames", "health", "advice", "systems", "asked", "judge", "assume", "report", "jepsen", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint":  {"ingest"},
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
