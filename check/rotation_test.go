@@ -111,6 +111,15 @@ func TestARotationJustBeforeTheFault(t *testing.T) {
 	}
 }
 
+// TestSeamsThatSeemToChangeTheServer: etcd's servers start one after the other, and Vault goes from its id to its address.
+func TestSeamsThatSeemToChangeTheServer(t *testing.T) {
+	for sample, cuts := range map[string][]int{"etcd-raft/mutant-double-vote/trace.*": {14, 26}, "hashicorp/vault-2.0-forced/trace/*": {98}} {
+		logs := sampleFiles(t, sample)
+		pieces := append(rotatedAt(logs[0], 0, cuts...), logs[1:]...)
+		assert.Equal(t, gistOf(reportsOn(t, logs, nil)), gistOf(reportsOn(t, pieces, nil)), sample)
+	}
+}
+
 func TestRunsThatAreNamedLikePieces(t *testing.T) {
 	for _, pair := range [][2]string{{"etcd-raft/crash", "etcd-raft/split-vote"}, {"kraft/4.4-leader-killed", "kraft/4.4-snapshots"}} {
 		a, b := sampleFiles(t, pair[0]+"/trace.*")[0].Text, sampleFiles(t, pair[1]+"/trace.*")[0].Text

@@ -8,6 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/lists"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // A log in pieces is that log. This file joins the pieces before any sign is asked, and surveys them as one text. The survey
@@ -72,9 +73,14 @@ func breaksOf(sets [][]*Server) (all []Pause) {
 	return all
 }
 
+// hasSeveral reports whether several servers wrote the lines. In a short piece of a trace they may seem to succeed each other.
+func (s *Server) hasSeveral() bool {
+	return s.sum.Mixed() || s.sum.successors != nil && !decode.TraitsOf(s.Adapter()).Ordinary
+}
+
 // sharesID reports whether two logs are each from one server, and give it the same id.
 func (s *Server) sharesID(other *Server) bool {
-	return !s.sum.Mixed() && !other.sum.Mixed() && shares(s.sum.raftNames(), other.sum.raftNames())
+	return !s.hasSeveral() && !other.hasSeveral() && shares(s.sum.raftNames(), other.sum.raftNames())
 }
 
 // hasOnlyText reports whether the logs have neither a time nor a step, as an empty file or a part of a banner.
@@ -94,9 +100,9 @@ func (m seam) holds(breaks []Pause) bool {
 		return false
 	case a.hasOnlyText(), b.hasOnlyText():
 		return !m.mayBeServers
-	case a.sum.Mixed(), b.sum.Mixed():
+	case a.hasSeveral(), b.hasSeveral():
 		return m.keepsRun()
-	case !mayBeOne(a, b), m.mayBeServers && !seemPieces(a, b), !a.sharesID(b) && !m.adjoins():
+	case !mayBeOne(a, b) && !m.keepsAddress(), m.mayBeServers && !seemPieces(a, b), !a.sharesID(b) && !m.adjoins():
 		return false
 	}
 	return (m.keepsProcess() || !m.beginsAnew()) && !m.pause().IsAmong(breaks)
@@ -115,6 +121,12 @@ func (m seam) goesBack() bool {
 func (m seam) adjoins() bool {
 	p := m.pause()
 	return p.from != 0 && p.to-p.from <= int64(time.Minute)
+}
+
+// keepsAddress reports whether the next file calls its server by the address that the log has listed for its own id.
+func (m seam) keepsAddress() bool {
+	own, later := m.log.ownNames(), m.next.ownNames()
+	return slices.ContainsFunc(m.log.sum.ties, func(tie spec.Names) bool { return slices.Contains(own, tie.ID) && slices.Contains(later, tie.Address) })
 }
 
 // keepsProcess reports whether the next file begins while a process runs.
