@@ -1,7 +1,6 @@
 package drive
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -177,14 +176,17 @@ func (t *Trace) undivided() string {
 
 // notCompared returns the finding that shows the first guess or omission of the roster that prevents a pass.
 func (t *Trace) notCompared() []spec.Breach {
-	text := cmp.Or(t.sorted().Left.First(assume.Unreadable), t.left().First(assume.Unchecked))
+	rule, text := adapters.LogsCompared, t.left().First(assume.Unchecked)
 	if hiding := t.sorted().Assumed.MayHide(); hiding != nil {
 		text = hiding[0].Unless
+	}
+	if gap := t.sorted().Left.First(assume.Unreadable); gap != "" {
+		rule, text = adapters.RecordsMissing, gap
 	}
 	if text == "" {
 		return nil
 	}
-	return []spec.Breach{{Rule: adapters.LogsCompared, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(text)}}
+	return []spec.Breach{{Rule: rule, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(text)}}
 }
 
 // unorderedLoss reports a server that has lost data, in one file that has the logs of several as if they were one after the

@@ -85,7 +85,7 @@ func (p printed) trace() *Trace {
 	if len(replicas) > 1 && p.cluster == "" && slices.ContainsFunc(replicas[1:], isStranger) {
 		t.Cluster.Assumed = assume.List{{
 			Kind: assume.OneCluster, Text: "the dumps in " + t.Path + " are from one cluster",
-			Unless: "these dumps are from two clusters, since they share no id; if they are from one, say so with --cluster NAME=FILE",
+			Unless: "these dumps are from two clusters, since they share no id; if they are from one, check them as a file with --cluster NAME=FILE",
 		}}
 	}
 	return t

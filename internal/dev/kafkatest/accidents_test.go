@@ -66,6 +66,7 @@ func (a accident) test(t *testing.T, r Release, c *checker) {
 	for _, v := range a.expectations {
 		v.test(t, c.binary, folder)
 	}
+	c.holdDumpsToDisks(t, filepath.Join(folder, "end"))
 }
 
 // follow starts tracecheck on the running quorum.

@@ -41,7 +41,7 @@ func (c *checker) holdDumpsToDisks(t *testing.T, folder string) {
 	_, want := check("", disks...)
 	for way, paths := range map[string][]string{"a file for each node": files, "a file for each segment": {pieces}, "one pipe": {"-"}} {
 		report, got := check(piped, paths...)
-		namesLack := want != 0 && got == 0 && says(report, "which the dump lacks")
+		namesLack := want != 0 && (got == 0 || got == 4) && says(report, "which the dump lacks")
 		asks := got == 4 && says(report, "--cluster")
 		if got != want && !namesLack && !asks {
 			t.Errorf("%s: the disks exit with %d, and their dumps with %d\n%s", way, want, got, report)
