@@ -1,5 +1,5 @@
 // Package replay runs a trace's actions through the reference machine, passes new facts to the invariants, and collects
-// findings and coverage. examples/adapter feeds it the events of an external Raft.
+// findings and coverage.
 //
 // It knows neither files nor formats. Actions may come from an adapter, a test or a simulator.
 //

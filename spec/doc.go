@@ -1,5 +1,5 @@
 // Package spec is the reference state machine of Raft. It decides which steps the specification allows.
-// An adapter outside this module needs only [Action] and [Groups]; examples/adapter shows how.
+// An adapter outside this module needs only [Action] and [Groups].
 //
 // The machine replays one [Action] at a time. An action is one line of a trace: which server did what, with which
 // message, and the server's variables before or after the step. The machine keeps two things. For each server, it

@@ -1,70 +1,98 @@
-// Package adapter checks etcd-io/raft while it runs, without any file. It turns that library's own events into actions of the
-// specification, and replays them. Copy this file for your own Raft.
+// Package adapter checks etcd-io/raft in a test, without any file. It turns that library's own events into the states of
+// docs/recorders.md, and checks them as "tracecheck check" does. Copy this file for your own Raft.
+//
+// To build a copy outside this repository, leave the go.mod behind, and run this in your own module:
+//
+//	go mod edit -replace github.com/tracecheck/tracecheck=PATH_OF_YOUR_CHECKOUT
+//	go mod tidy
 package adapter
 
 import (
+	"bytes"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"math"
+	"strings"
 
 	"go.etcd.io/raft/v3"
 
-	"github.com/tracecheck/tracecheck/replay"
-	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck"
 )
 
-// Adapter replays the events of one cluster. Call it from one goroutine.
+// Adapter collects the states of one cluster. Call it from one goroutine.
 type Adapter struct {
-	group   *spec.Group
-	checker *replay.Checker
-	events  spec.Ref // findings cite an event by its number
+	lines bytes.Buffer // findings cite a state by its number, and the header is the first
+	err   error
 }
 
-// New promises only the facts that every event shows. A rule that needs more stays unchecked, and accuses nobody.
-func New() *Adapter {
-	groups := &spec.Groups{}
-	group := groups.Get("", spec.Profile{Name: "etcd-raft"}, spec.ShowsRestart|spec.ShowsCommit)
-	return &Adapter{group: group, checker: replay.New(groups, replay.Options{})}
+type object = map[string]any
+
+// New promises a whole run: the adapter sees each step of each voter from its start. Only then are majorities checked.
+func New(voters []uint64) *Adapter {
+	a := &Adapter{}
+	a.add(object{"tracecheck": 1, "voters": voters, "wholeRun": true, "profile": object{"configOnApply": true}})
+	return a
 }
 
-var roles = map[raft.StateType]spec.Role{
-	raft.StateFollower: spec.Follower, raft.StatePreCandidate: spec.PreCandidate, raft.StateCandidate: spec.Candidate, raft.StateLeader: spec.Leader,
+var roles = map[raft.StateType]string{
+	raft.StateFollower: "follower", raft.StatePreCandidate: "precandidate", raft.StateCandidate: "candidate", raft.StateLeader: "leader",
 }
 
-// Started takes the status of a node that has just loaded its storage.
-func (a *Adapter) Started(node raft.BasicStatus) { a.replay(spec.Action{Kind: spec.Restart}, node) }
+// Started takes a node that has just loaded its storage.
+func (a *Adapter) Started(node raft.BasicStatus, disk raft.Storage) {
+	a.add(object{"restart": node.ID})
+	a.Stored(node, disk)
+}
 
-// Stored takes a Ready that the node has written to its disk.
-func (a *Adapter) Stored(node raft.BasicStatus, ready raft.Ready) {
-	action := spec.Action{Kind: spec.Observe, Flags: spec.Durable}
-	if n := len(ready.Entries); n > 0 {
-		last := ready.Entries[n-1]
-		action.After = spec.State{Has: spec.HasLastIndex | spec.HasLastTerm, LastIndex: last.Index, LastTerm: last.Term}
+// Stored takes a node that has written a Ready to its disk, and has not yet sent its messages.
+func (a *Adapter) Stored(node raft.BasicStatus, disk raft.Storage) {
+	state := object{"server": node.ID, "role": roles[node.RaftState], "term": node.Term, "votedFor": nil, "commitIndex": node.Commit}
+	if node.Vote != raft.None {
+		state["votedFor"] = node.Vote
 	}
-	a.replay(action, node)
+	a.err = errors.Join(a.err, addLog(state, disk))
+	a.add(state)
 }
 
-func (a *Adapter) replay(action spec.Action, node raft.BasicStatus) {
-	a.events++
-	action.Ref, action.Group, action.Server = a.events, a.group.Index, a.server(node.ID)
-	after := &action.After
-	after.Has |= spec.HasRole | spec.HasTerm | spec.HasVote | spec.HasCommit
-	after.Role, after.CurrentTerm, after.VotedFor, after.CommitIndex = roles[node.RaftState], node.Term, a.server(node.Vote), node.Commit
-	a.checker.Step(&action)
-}
-
-func (a *Adapter) server(id uint64) spec.ID {
-	if id == raft.None {
-		return spec.Nil
+// addLog adds the snapshot on a disk to a state, and the entries after it.
+func addLog(state object, disk raft.Storage) error {
+	snapshot, err := disk.Snapshot()
+	if err != nil {
+		return err
 	}
-	return a.group.Server(fmt.Append(nil, id))
+	state["snapshotIndex"], state["snapshotTerm"], state["log"] = snapshot.Metadata.Index, snapshot.Metadata.Term, []object{}
+	last, err := disk.LastIndex()
+	if err != nil || last == snapshot.Metadata.Index {
+		return err
+	}
+	entries, err := disk.Entries(snapshot.Metadata.Index+1, last+1, math.MaxUint64)
+	var log []object
+	for _, e := range entries {
+		log = append(log, object{"index": e.Index, "term": e.Term, "command": fmt.Sprintf("%x", e.Data)})
+	}
+	state["log"] = log
+	return err
 }
 
-// Report ends the check, and prints its verdict and its findings.
-func (a *Adapter) Report(w io.Writer) {
-	a.checker.AtEnd()
-	summary := a.checker.Finish()
-	fmt.Fprintln(w, summary.Verdict)
-	for _, f := range summary.Findings {
-		fmt.Fprintf(w, "event %d: %s %s\n", f.Ref, f.Rule.ID, f.Message)
+func (a *Adapter) add(line object) {
+	a.err = errors.Join(a.err, json.NewEncoder(&a.lines).Encode(line))
+}
+
+// Report checks the states. It prints the verdict with its findings, or else with the classic bugs that the states could not have shown.
+// It returns an error with the whole report unless they conform.
+func (a *Adapter) Report(w io.Writer) error {
+	report, err := tracecheck.Check(&a.lines, tracecheck.Options{})
+	if err = errors.Join(a.err, err); err != nil {
+		return err
 	}
+	fmt.Fprintln(w, report.Verdict())
+	for _, f := range report.Findings() {
+		fmt.Fprintf(w, "line %d: %s %s\n", f.At.Number, f.Rule, f.Message)
+	}
+	if report.Verdict() == tracecheck.Conforms {
+		fmt.Fprintln(w, "not checked:", strings.Join(report.Unseen(), ", "))
+	}
+	return report.Err()
 }

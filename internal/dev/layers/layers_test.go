@@ -76,7 +76,7 @@ var may = map[string][]string{
 	"samples":     {},
 	"manual":      {"ingest"}, // internal/manual
 	"docs":        {"manual"},
-	"examples":    {"recorders", "huntserver", "replay", "spec"},
+	"examples":    {"recorders", "huntserver", "."},
 	"dev":         {"systems", "check", "jepsen", "report", "survivors", "ingest", "invariants", "spec", "adapters/*"}, // internal/dev: test support, which no other room may import
 	"testtrace":   {"check", "report", "spec"},
 	"recorders":   {"testtrace"}, // modules of their own, which the program never imports
