@@ -14,6 +14,7 @@ type majority struct {
 	index  uint64 // that the leader commits; 0 for an election
 
 	isReached     bool // the count has come to that line
+	showsKind     bool // some line shows a vote, or a follower's copy of an entry
 	voters        int
 	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
 	votedForOther spec.Set
@@ -47,6 +48,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 		m.voters = c.Quorums[0].Len()
 	}
 	m.isReached = m.isReached || a.Ref == m.at
+	m.showsKind = m.showsKind || m.index == 0 || m.isCopy(a)
 	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || a.Kind == spec.Timeout && a.Server != m.leader
 	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
 		m.votedForOther.Add(a.Server)
@@ -58,6 +60,12 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	default:
 		m.late.Add(s)
 	}
+}
+
+// isCopy reports whether a step shows how far another server than the leader has copied a log.
+func (m *majority) isCopy(a *spec.Action) bool {
+	writes := a.Kind == spec.Observe && a.Flags&spec.Tentative == 0 && (len(a.Entries) > 0 || a.After.LastIndex > 0)
+	return writes && a.Server != m.leader || a.Message.Match > 0
 }
 
 // supporter returns the server whose vote, or whose copy of the very entry, a step shows. It returns Nil for any other step.

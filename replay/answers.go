@@ -49,7 +49,8 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	if !m.Success || !canCompare || book.has(key, m) {
 		return false
 	}
-	if impliesMessages(l.group) && m.Type == spec.AppendEntriesResponse { // the answer to a heartbeat may have no line
+	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0
+	if hidesHeartbeats && m.Type == spec.AppendEntriesResponse { // the answer to one may have no line
 		if _, answered := book.highest[key]; !answered {
 			return false
 		}

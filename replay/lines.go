@@ -21,6 +21,7 @@ type lines struct {
 	peers            uint64    // a bit for each id below 64 whose messages need no more checks of names
 	sent             sent
 	answers          answerBook
+	sends            sendBook
 	serversWithLines int  // how many servers have lines
 	hasNumberGap     bool // a server's line numbers have revealed a gap
 	lost             bool // lines of any server are missing before the next one that is replayed

@@ -331,7 +331,7 @@ func (r *Report) ruleOfHeadline() string {
 func tooLittle(r *Report) string {
 	l := &r.Lines
 	if r.Summary.Doubt.Why != "" && r.Against == "" && r.Summary.Module == nil { // it is no doubt of a specification
-		return r.Summary.Doubt.Why
+		return cmp.Or(r.noteOn("doubt"), r.Summary.Doubt.Why)
 	}
 	if d := r.Summary.Disks; d.Partitions > 0 && d.Batches == 0 && r.Lines.Read == 0 {
 		return "the partitions are empty"

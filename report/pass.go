@@ -23,10 +23,23 @@ func (r *Report) passHeadline() string {
 	if r.isDownUnplanned() { // the line begins with "down", and must say why
 		news = r.worstOfState()
 	}
+	if suspicion := r.noteOn("suspected"); suspicion != "" {
+		return joinClauses(outcome(r), news) + "; but see " + suspicion
+	}
 	if news != "" {
 		return joinClauses(news, outcome(r)) + r.howItEnds()
 	}
 	return outcome(r) + cmp.Or(r.howItEnds(), r.luck(), r.littleChecked(), r.ofModule())
+}
+
+// noteOn returns the note on a topic that belongs into the headline, with its line; "" if there is none.
+func (r *Report) noteOn(topic string) string {
+	for _, note := range r.notes(true) {
+		if note.Topic == topic {
+			return note.Text
+		}
+	}
+	return ""
 }
 
 // luck returns the end of the headline for a trace with a hazard.

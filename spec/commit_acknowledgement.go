@@ -25,6 +25,9 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 		return
 	}
 	k := a.matchOf(msg.From)
+	if mayFall && m.missing.impliedMessages && s.term.is(msg.Term) {
+		s.commit.fall.noteMatch(msg.From, msg.Match)
+	}
 	if mayFall && (!showsMatch || msg.Match < k.Hi.N) { // a later answer may have overtaken this one
 		s.commit.fall.noteLateAnswer(msg.Term)
 	}

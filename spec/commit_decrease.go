@@ -17,6 +17,27 @@ type fall struct {
 	floor      uint64 // the lowest commit index that the server may show
 	unanswered int    // requests that it has received, and may still act on
 	lateAnswer uint64 // the last term in which it received a lower acknowledgement after a higher one; 0 if there is none
+
+	hasFallen bool     // its last commit index was below an earlier one
+	shown     uint64   // that last commit index
+	lastMatch []uint64 // by server, the last acknowledgement that it has received since its election
+}
+
+// noteMatch notes an acknowledgement.
+func (f *fall) noteMatch(from ID, match uint64) {
+	for int(from) >= len(f.lastMatch) {
+		f.lastMatch = append(f.lastMatch, 0)
+	}
+	f.lastMatch[from] = match
+}
+
+// forgetMatches begins a leadership.
+func (f *fall) forgetMatches() { f.lastMatch = nil }
+
+// noteShown notes the commit index on a line, and the highest so far.
+func (f *fall) noteShown(n, highest uint64) {
+	f.hasFallen, f.shown = n < highest, n
+	f.noteCommit(n)
 }
 
 // noteRequest notes a request that sets the commit index to n.
@@ -64,12 +85,28 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 		return n >= s.commit.fall.floor || c.Role == Follower && mayHaveLeader
 	}
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
-	countsOnce := m.missing.impliedMessages && !s.hasGotLateAnswer() && actsAsLeader // no late answer makes this leader count anew
+	fellEarlier := s.commit.fall.hasFallen && n >= s.commit.fall.shown // as a follower, or on an earlier line
+	countsAnew := s.hasGotLateAnswer() && !m.stillCounts(s, n+1)
+	countsOnce := m.missing.impliedMessages && actsAsLeader && !fellEarlier && !countsAnew
 	if !m.Group.Profile.CommitMayFall || countsOnce {
 		return false
 	}
 	countedAgain := m.mayCountAgain(s) && n >= max(m.firstIndexOfOwnTerm(s), 1) // a count always ends at an entry of its own term
 	return n >= s.commit.fall.floor || s.unseen.requests || countedAgain
+}
+
+// stillCounts reports whether leader s counts on this line, and the last acknowledgements of a majority reach n.
+func (m *Machine) stillCounts(s *server, n uint64) bool {
+	if m.action.Kind != AdvanceCommitIndex || s.unseen.answers || m.missing.implies(ImpliedAcks) {
+		return false
+	}
+	holders := SetOf(s.id)
+	for id, match := range s.commit.fall.lastMatch {
+		if match >= n {
+			holders.Add(ID(id))
+		}
+	}
+	return m.anyConfigInForce(s, func(c *Config) bool { return c.Quorum(holders) }) == Holds
 }
 
 // mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.

@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file serves [Machine.handleRequestVoteRequest], the voter's side of an election (Raft §5.2, §5.4.1). However a trace shows a
 // vote, it becomes a [grant] for that action, so a new guard on votes belongs there. Only the votes in a trace that has nothing but RPCs
 // are judged without the machine, in replay/internal/msgcheck/votes.go.
@@ -145,7 +147,7 @@ func (m *Machine) noteRequestGranted(s *server, g *grant) {
 	if g.form != sentVote {
 		return
 	}
-	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
+	if m.Group.Profile.SelfVoteOnTimeout || conventions.IsOpen(m.Group.Conventions, conventions.SelfVote) { // otherwise a candidate may not have voted yet
 		s.role.infer(Follower, m.by)
 	}
 	m.noteLogVotedFor(s, &m.action.Message)

@@ -24,7 +24,9 @@ func (m *Machine) followWrites(s *server, a *Action) {
 	if appendsAsLeader && s.term.exact() && !m.missing.causes {
 		m.inferFromFirstAppend(s, a.Entries[0].Index)
 	}
-	if !m.showsEveryWrite() || a.shows(HasLastIndex) {
+	// If each request has a line, so has each entry that a leader has passed on. Its other entries have lines if some do.
+	showsEntries := !m.missing.causes && !m.missing.implies(ImpliedCommits) && m.Group.Conventions.Knows(conventions.HiddenNoOp)
+	if !m.showsEveryWrite() && !showsEntries || a.shows(HasLastIndex) {
 		return
 	}
 	stepsDown := a.Kind == Restart || a.After.Role == Follower || a.After.CurrentTerm > s.term.Lo.N
@@ -33,7 +35,7 @@ func (m *Machine) followWrites(s *server, a *Action) {
 			m.closeLeaderLog(&s.logs.of[i])
 		}
 	}
-	if a.Kind == Restart {
+	if a.Kind == Restart && m.showsEveryWrite() {
 		s.disk.logs.replaceBy(s.logs) // its disk has no more than its lines have written
 	}
 }

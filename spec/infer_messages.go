@@ -36,6 +36,7 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if term == s.led.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
 		s.role.allowOnly(only(Follower) | only(PreCandidate))
 	}
+	m.dropImpliedAnswers()
 	m.implyVoteRequest(s, a, term)
 	leads := s.role.shown == Leader && term == s.term.Lo.N
 	if !leads && a.showsCopy() {
@@ -47,6 +48,8 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	s.received.highestTerm.raise(m.highestTerm, m.by) // s may have heard of any term that a line has shown
 	if s.vote.may(s.id) || s.vote.may(Nil) {          // its own vote needs no message
 		s.tally.granted.Add(s.id)
+	} else if !m.Group.Profile.SelfVoteOnTimeout && s.term.is(term) { // it has given that vote to a rival
+		s.tally.granted.Remove(s.id)
 	}
 	if a.Kind == Receive && a.Message.Type != RequestVoteResponse {
 		m.learn(conventions.Receipts, true)
@@ -59,6 +62,27 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 		return
 	}
 	m.implyLeaderRequests(s, a, term)
+}
+
+// dropImpliedAnswers takes back the answers that were delivered without a line, once it turns out that each arrival has one. It
+// leaves them if a win or a commit may already rest on them.
+func (m *Machine) dropImpliedAnswers() {
+	ended := m.lastImplied &^ m.Group.Implied
+	m.lastImplied = m.Group.Implied
+	if ended == 0 || m.missing.causes {
+		return
+	}
+	for _, s := range m.servers {
+		if s == nil {
+			continue
+		}
+		if ended&ImpliedVotes != 0 && !m.hasSeenLeader() {
+			s.tally.dropVotes()
+		}
+		if ended&ImpliedAcks != 0 && m.MaxCommit == 0 {
+			s.tally.dropAcknowledgements(s.id)
+		}
+	}
 }
 
 // implyLeaderRequests gives follower s the commit index and the entries that a leader may have sent it by a term.

@@ -149,7 +149,8 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 			return !isOnDisk || vote.candidate == s.id
 		}
 		// It may have campaigned in its current term, and the election is over.
-		if msg.Term != s.term.Lo.N || !s.vote.may(s.id) {
+		mayHaveCampaigned := s.vote.may(s.id) || s.campaigns.lastTerm == msg.Term // the Timeout of raft.tla casts no vote
+		if msg.Term != s.term.Lo.N || !mayHaveCampaigned {
 			return false
 		}
 		return !s.role.possible.has(Candidate) || m.leaderOf(msg.Term) != Nil

@@ -97,6 +97,7 @@ func (m *Machine) answerLeader(s *server, msg *Message) {
 			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
 		}
 		return
+	case m.Group.WholeRun && msg.Has&MsgMatch != 0 && m.action.After.Role == Candidate: // even a heartbeat ends a candidacy
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
 		return
 	}

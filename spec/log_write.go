@@ -123,11 +123,15 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 		prevTerm = m.lastTerm(l)
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
-	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
+	term := s.term.Range
+	if c := &m.action.After; c.Has&HasTerm != 0 && term.open() && m.missing.byAuthorsChoice && !m.lineIsState { // only this event shows it
+		term = exactly(c.CurrentTerm, m.by)
+	}
+	truth := term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
 		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's",
-			m.Name(s.id), s.term.Hi.N, m.written(e.Index), e.Term)
-		m.because(b, s.term.Hi.By, sprintf("term %d", s.term.Hi.N))
+			m.Name(s.id), term.Hi.N, m.written(e.Index), e.Term)
+		m.because(b, term.Hi.By, sprintf("term %d", term.Hi.N))
 		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldTerm)
 	}
 	if prevTerm == 0 {

@@ -48,7 +48,7 @@ func (m *Machine) claim(s *server, c *State) {
 			m.claimCommit(s, c)
 		}
 		if m.Group.Profile.CommitMayFall {
-			s.commit.fall.noteCommit(c.CommitIndex)
+			s.commit.fall.noteShown(c.CommitIndex, s.commit.Lo.N)
 		}
 	}
 

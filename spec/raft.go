@@ -10,6 +10,8 @@ package spec
 // next is Next: it takes one step of s. after is the state that the line shows after it.
 func (m *Machine) next(s *server, step Kind, after *State) {
 	switch msg := &m.action.Message; {
+	case step == Timeout && after.Role == PreCandidate && after.CurrentTerm <= s.term.Hi.N:
+		m.beginPreVote(s)
 	case step == Timeout:
 		m.timeout(s, after)
 	case step == Send && msg.Type == RequestVoteRequest:

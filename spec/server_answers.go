@@ -17,6 +17,15 @@ func (a *answers) reset(term uint64) {
 	clear(a.match)
 }
 
+func (a *answers) dropVotes() { a.granted = Set{} }
+
+// dropAcknowledgements drops all but that of the leader itself.
+func (a *answers) dropAcknowledgements(leader ID) {
+	own := *a.matchOf(leader)
+	clear(a.match)
+	a.match[leader] = own
+}
+
 // matchOf returns the range of the index that a server has acknowledged.
 func (a *answers) matchOf(id ID) *Range {
 	for int(id) >= len(a.match) {

@@ -1,8 +1,8 @@
 // Package recording reads our own format: all that stands under the header {"tracecheck":1}. See docs/recorders.md. Users are not
 // meant to call this package.
 //
-// Each line goes by its own shape to the reader of actions, calls, states or named events. Nothing is chosen from the first
-// lines, so it cannot matter when the second one arrives.
+// Each line goes by its own shape to the reader of actions, calls, states or named events. Only where two readers
+// could take it do the other lines decide (route.go).
 //
 // States are read here, and exactly: a value is understood, or the report names it and says what to write (state.go, log.go). One
 // run gets one verdict, however it is written. laws_test.go demands that of five laws:
@@ -17,7 +17,7 @@
 //
 // Read these four files first:
 //
-//  1. reader.go: which reader gets a line.
+//  1. route.go: which reader gets a line.
 //  2. line.go: how the keys of a state are found.
 //  3. state.go: how a state becomes an action.
 //  4. group.go: what is remembered between lines.

@@ -113,6 +113,7 @@ func Names() (all []string) {
 type Value struct {
 	yes, no uint64 // a bit for each convention
 	stated  uint64 // the user has said so, and no line can change that
+	open    uint64 // it is denied only until a line shows more; see [LeavingOpen]
 }
 
 // Holds reports whether the program is known to follow c.
@@ -132,6 +133,7 @@ func (v Value) Learning(c Convention, holds bool) Value {
 	if v.States(c) {
 		return v
 	}
+	v.open &^= 1 << c
 	v.yes &^= 1 << c
 	v.no &^= 1 << c
 	if holds {
@@ -174,7 +176,7 @@ func (v Value) Beyond(usual Value) string {
 	var items []string
 	for c, holds := range v.Known() {
 		switch {
-		case usual.Knows(c) && usual.Holds(c) == holds:
+		case usual.Knows(c) && usual.Holds(c) == holds, IsOpen(v, c):
 		case holds:
 			items = append(items, c.String()+": true")
 		default:

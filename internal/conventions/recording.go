@@ -14,10 +14,12 @@ type Recording struct {
 	// Users can reach this type, so the fields below have functions in place of exported names.
 	misspelt       string
 	hasUnreadEntry bool
+	hasUnsureTerm  bool
 	commands       map[uint64][2]string `state:"-"`
 	reader         any                  `state:"-"`
 
 	commitMayFall bool
+	doubts        []Doubt // those that are open
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -37,6 +39,12 @@ func NoteUnreadEntry(r *Recording) { r.hasUnreadEntry = true }
 
 // HasUnreadEntry reports whether there was one.
 func HasUnreadEntry(r *Recording) bool { return r.hasUnreadEntry }
+
+// NoteUnsureTerm records that the term of a received message may only be that of its receiver.
+func NoteUnsureTerm(r *Recording) { r.hasUnsureTerm = true }
+
+// HasUnsureTerm reports whether there was one.
+func HasUnsureTerm(r *Recording) bool { return r.hasUnsureTerm }
 
 // NoteCommands takes the texts of two commands that differ at an index: that of an earlier state, and that of the current one.
 func NoteCommands(r *Recording, index uint64, earlier, current string) {

@@ -19,7 +19,12 @@ import (
 // timeout reads the start of an election. Programs log it before they raise the term, after it, or both.
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
-	hasOldRole := has(c, spec.HasRole) && c.Role != spec.Candidate && !l.has(names.NewTerm)
+	role := spec.Candidate
+	if d.isTimeoutAction(c) {
+		c = d.afterStep(c, inRole(role))
+		role = c.Role
+	}
+	hasOldRole := has(c, spec.HasRole) && c.Role != role && !l.has(names.NewTerm)
 	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && !s.mayCampaignIn(s.term)
 	if d.use.announces == spec.Unknown {
 		d.learnAnnouncement(hasOldRole, keepsTerm)
@@ -48,8 +53,16 @@ func (d *decoder) timeout(c spec.State) {
 	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
 		d.guess(s.stoodGuesses...)
 	}
-	setRole(&c, spec.Candidate)
+	setRole(&c, role)
 	d.step(spec.Timeout, c)
+}
+
+// isTimeoutAction reports whether a line with the state c is a Timeout that must leave a candidate of a new term.
+func (d *decoder) isTimeoutAction(c spec.State) bool {
+	raisesTerm := d.use.announces == spec.Fails || d.timeoutNames() == 0 && c.CurrentTerm > max(d.s.term, 1)
+	return d.isAction() && raisesTerm &&
+		c.Role != spec.PreCandidate && // it begins a pre-vote
+		c.Role != spec.Leader // a lone voter wins at once
 }
 
 // learnAnnouncement decides by its first line whether an event comes before the new term, or repeats another.
@@ -63,6 +76,14 @@ func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 		}
 	}
 	d.use.announces = spec.Is(hasOldRole || keepsTerm)
+}
+
+// learnFirstTimeout takes the term of a request for a vote. A cluster may start in term 1, so if a candidate of that term asks
+// first in term 2, its Timeout has shown the term before the step.
+func (d *decoder) learnFirstTimeout(term uint64) {
+	if s := d.s; d.isAction() && s.stood == 1 && term == 2 && !d.c.hasSent(spec.RequestVoteRequest) {
+		d.useOf(s.stoodBy).announces = spec.Holds
+	}
 }
 
 // timeoutNames returns how many events have begun an election.
@@ -123,6 +144,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 		d.learn(conventions.Votes, true)
 		d.c.serverOf(candidate).backed = s.term
 	}
+	d.testOwnVote(s)
 	d.testVote(s.id, s.term, candidate, false)
 }
 

@@ -113,7 +113,8 @@ func (d *decoder) asks(x exchange) bool {
 	case e.Receives && (e.Response || e.Request || isPlainRequest):
 		return e.Response
 	case x.peer == d.s:
-		return e.Request && !x.answer
+		isRequest := e.Request || e.OfSpec && d.isAction()
+		return isRequest && !x.answer && d.c.hasOwnLines // a mere message counts as a receipt
 	case e.Step == names.Fetch:
 		return d.s.role != spec.Leader && (x.by != names.From || e.Response)
 	case isPlainRequest && (x.by == names.From || x.by == names.To):

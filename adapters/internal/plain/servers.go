@@ -99,6 +99,23 @@ func (l *line) actorByStep() string {
 	return ""
 }
 
+// testOwnLines keeps a trace from passing that has only messages between servers. Nobody takes a step on such a line, so hardly any
+// rule applies.
+func (d *decoder) testOwnLines() {
+	const about = "only messages"
+	l := d.l
+	namesWriter := l.event.Sends || l.event.Receives || l.has(names.Server) || d.member
+	switch {
+	case d.c.hasOwnLines:
+	case l.event.IsMessage() && l.has(names.From) && !namesWriter:
+		d.raise(about, `these lines show only messages; to check them as one-way RPCs, put the fields of each under "message", as in `+
+			`{"from":"a","to":"b","type":"RequestVoteReply","message":{"term":1,"voteGranted":true}}`)
+	default:
+		d.c.hasOwnLines = true
+		conventions.Settle(&d.c.Recording, about)
+	}
+}
+
 // onlyWriter returns the server of a line that names none, in a log that is checked alone. The log may as well have the lines
 // of all servers, so that is a guess.
 func (d *decoder) onlyWriter() string {

@@ -75,7 +75,8 @@ func (r *reader) keyByValue(f leaf) names.Key {
 		if !r.event.IsMessage() && names.RoleOf(v.Str) != spec.UnknownRole {
 			return names.NewRole
 		}
-		if changed, ok := newValueOf[r.event.Step]; ok && (v.Type == gjson.Number || v.Uint() > 0) {
+		isReceiver := f.key == names.To && r.find(names.MessageTerm) != nil
+		if changed, ok := newValueOf[r.event.Step]; ok && !isReceiver && (v.Type == gjson.Number || v.Uint() > 0) {
 			return changed
 		}
 	case names.ID:

@@ -154,7 +154,7 @@ func (d *decoder) termMayBeOfEntry() bool {
 
 // step adds a step with the state after it. If that state has a role that no line has announced, the change comes first.
 func (d *decoder) step(kind spec.Kind, c spec.State) *spec.Action {
-	written := d.readLog(&c)
+	d.readLog(&c)
 	if kind != spec.Restart {
 		d.doubtState(c)
 	}
@@ -167,14 +167,24 @@ func (d *decoder) step(kind spec.Kind, c spec.State) *spec.Action {
 	if change == spec.BecomeLeader {
 		d.testVotes()
 	}
-	d.testCopies(c)
+	return d.record(kind, c)
+}
+
+// record adds a step with the state after it, and nothing before it. [decoder.readLog] has completed that state.
+func (d *decoder) record(kind spec.Kind, c spec.State) *spec.Action {
 	a := d.add(kind)
-	d.remember(a, c)
-	if len(written) > 0 {
-		shown := d.add(spec.Observe)
-		shown.After, shown.Entries = c, append(shown.Entries, written...)
-	}
+	d.showState(a, c)
 	return a
+}
+
+// showState gives the last step its state, and adds the entries that have changed in it.
+func (d *decoder) showState(a *spec.Action, c spec.State) {
+	d.testCopies(c)
+	d.remember(a, c)
+	if d.written != nil {
+		shown := d.add(spec.Observe)
+		shown.After, shown.Entries, d.written = c, append(shown.Entries, d.written...), nil
+	}
 }
 
 // unannouncedChange returns the step that has given the server its role in c, or Observe if none is needed.
@@ -225,6 +235,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	if showsTermOfCampaign := entersTerm && s.stoodBlindly && s.role == spec.Candidate && c.CurrentTerm == s.term+1; showsTermOfCampaign {
 		s.stood = c.CurrentTerm
+		d.noteCampaign(s, s.stood)
 	}
 	if entersTerm {
 		s.role, s.vote = spec.UnknownRole, spec.Nil
@@ -251,6 +262,8 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	if has(c, spec.HasLastIndex) {
 		s.end = c.LastIndex
 	}
+	d.followOwnVote(a)
+	d.confirmEffect(c)
 }
 
 func (d *decoder) rememberRole(a *spec.Action) {
@@ -267,9 +280,6 @@ func (d *decoder) rememberRole(a *spec.Action) {
 		if !d.l.isStated() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
 		}
-	}
-	if a.Kind == spec.Timeout && has(c, spec.HasVote) && c.VotedFor == spec.Nil {
-		d.learn(conventions.SelfVote, false)
 	}
 }
 

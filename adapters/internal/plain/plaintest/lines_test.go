@@ -95,6 +95,9 @@ func (c testCase) check(t *testing.T) string {
 		}
 		verdict += ", " + f.Rule.ID
 	}
+	if why := r.Summary.Doubt.Why; why != "" {
+		return verdict + ": " + why
+	}
 	return verdict
 }
 

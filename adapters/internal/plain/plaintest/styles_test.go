@@ -285,7 +285,7 @@ func TestUndeclaredRun(t *testing.T) {
 		s := checkRun(t, path, check.Options{}).Summary
 		require.Equal(t, c.evidence == "", s.Verdict == replay.Conforms, "%s: %s", name, s.Doubt.Why)
 		require.Contains(t, s.Doubt.Why, c.evidence, name)
-		require.NotContains(t, fmt.Sprint(s.Notes), "add --whole-run", name)
+		require.Equal(t, c.evidence == "", strings.Contains(fmt.Sprint(s.Notes), "if none are, add --whole-run"), name)
 		require.Equal(t, replay.Violation, judge(t, run+c.then, check.Options{WholeRun: true}).Summary.Verdict, name)
 	}
 }

@@ -1,0 +1,174 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file reads the lines of a whole run that name an action as the manual or raft.tla does. Such a line is that action, with its
+// message and its state. A value that contradicts the action goes to the machine, unless it is from before the step (effects.go).
+
+// roleActions has the kind of each action that changes a role, and the role that it leaves. For Timeout, see [decoder.timeout].
+var roleActions = map[names.Step]struct {
+	kind spec.Kind
+	role spec.Role
+}{
+	names.BecomeLeader:   {spec.BecomeLeader, spec.Leader},
+	names.BecomeFollower: {spec.BecomeFollower, spec.Follower},
+	names.UpdateTerm:     {spec.BecomeFollower, spec.Follower},
+}
+
+// namesAction reports whether the program itself calls the event by the name of an action. "timeout" is just a word.
+func (l *line) namesAction() bool {
+	isDocumented := l.event.Certainty == names.Stated || l.event.Resigns
+	return isDocumented && !l.isMapped && l.title[0] <= 'Z'
+}
+
+// showsMessage reports whether the line has the peer and the term of a message, beside the term of its server.
+func (l *line) showsMessage() bool {
+	own, other := l.first(names.OwnTerm, names.Term), l.first(names.MessageTerm, names.ReplyTerm, names.Term)
+	hasTwoTerms := own == names.OwnTerm && other != names.NoKey || own == names.Term && other == names.MessageTerm
+	return hasTwoTerms && !l.guessesOwnTerm && l.hasPeer()
+}
+
+// isAction reports whether the current line is read exactly.
+func (d *decoder) isAction() bool { return d.c.WholeRun && d.l.namesAction() }
+
+// isRoleAction reports whether a line with the state c is read by [roleActions].
+func (d *decoder) isRoleAction(c spec.State) bool {
+	if !d.isAction() || !has(c, spec.HasTerm) {
+		return false
+	}
+	switch d.l.event.Step {
+	case names.UpdateTerm: // without a message of a later term, it may begin the server's own election
+		return d.l.number[names.MessageTerm] > d.s.term
+	case names.BecomeLeader: // otherwise it only hears of a leader
+		return cmp.Or(d.peer(names.Leader), d.s) == d.s
+	}
+	return d.l.event.Step == names.BecomeFollower
+}
+
+// changesRole reads one of the [roleActions].
+func (d *decoder) changesRole(c spec.State) {
+	l, s, action := d.l, d.s, roleActions[d.l.event.Step]
+	effect := inRole(action.role)
+	switch l.event.Step {
+	case names.UpdateTerm:
+		setTerm(&effect, l.number[names.MessageTerm])
+	case names.BecomeLeader:
+		d.testVotes()
+	}
+	if action.role == spec.Follower && c.CurrentTerm > s.term { // a new term begins without a vote
+		effect.Has |= spec.HasVote
+	}
+	a := d.record(action.kind, d.afterStep(c, effect))
+	if l.event.Step == names.UpdateTerm {
+		d.testNewTerm()
+	}
+	if l.event.Resigns { // only a leader does that
+		setRole(&a.Before, spec.Leader)
+	}
+}
+
+// testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
+func (d *decoder) testNewTerm() {
+	s, sender := d.s, d.peer(names.From)
+	showsSends := d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted
+	switch {
+	case sender == nil || !showsSends:
+	case sender.hasTerm && max(sender.term, sender.heard) < s.term:
+		d.raise("unsent term", fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
+	case cmp.Or(s.vote, sender.id) != sender.id:
+		d.raise("kept vote", fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
+	}
+}
+
+// testCommitter doubts a new commit of a leader that has restarted. The machine would assume that it has counted before its crash.
+func (d *decoder) testCommitter(c spec.State) {
+	s := d.s
+	hasRestarted := s.role == spec.Follower && s.commit == 0 && s.led == c.CurrentTerm && s.led != 0
+	if hasRestarted && d.isAction() && c.CommitIndex > d.shared().committed {
+		d.raise("late commit", fmt.Sprintf("%s commits a further entry in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
+	}
+}
+
+// isWholeMessage reports whether a line with a message is read exactly.
+func (d *decoder) isWholeMessage(x exchange) bool {
+	l, s := d.l, d.s
+	repeatsStep := s.hasJustEntered && l.number[l.first(names.OwnTerm, names.Term)] < s.term // see [decoder.showsFormerTerm]
+	return d.isAction() && l.showsMessage() && x.peer != nil && !repeatsStep
+}
+
+// receivesAnswer reads HandleRequestVoteResponse or HandleAppendEntriesResponse.
+func (d *decoder) receivesAnswer(x exchange) {
+	c := d.stateBeside(x)
+	c = d.afterStep(c, d.effectOfTerm(c))
+	a := d.addAnswer(x)
+	if c.Role == spec.Leader && !d.s.leads(c.CurrentTerm) { // this vote lets it win
+		d.step(spec.Observe, c)
+		return
+	}
+	d.showState(a, c)
+}
+
+// handlesRequest reads the receipt of a request, the answer to it, or both.
+func (d *decoder) handlesRequest(x exchange) {
+	l, s, c := d.l, d.s, d.stateBeside(x)
+	if !l.event.Response && !l.event.Sends {
+		if x.result == spec.Holds && l.has(names.Match) {
+			d.takeEarlyLog(&c, d.position(names.Match))
+		}
+		d.receiveRequest(x, &c)
+		d.learnRequests(x)
+	}
+	c = d.afterStep(c, d.effectOfRequest(x, c))
+	switch x.result {
+	case spec.Holds:
+		d.agree(x, c)
+		if has(c, spec.HasVote) && c.VotedFor != s.vote { // it has not kept the vote that it has granted
+			d.record(spec.Observe, c)
+		}
+	case spec.Fails:
+		term := cmp.Or(l.number[names.ReplyTerm], c.CurrentTerm)
+		if l.event.Response {
+			term = d.messageTerm()
+		}
+		d.step(spec.Send, c).Message = spec.Message{Type: x.request + 1, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: x.peer.id, Term: term}
+		d.refuses(x)
+	default:
+		d.step(spec.Observe, c)
+	}
+}
+
+// effectOfTerm returns the role of a server that has entered the term of a message. c is the state on its line.
+func (d *decoder) effectOfTerm(c spec.State) spec.State {
+	s := d.s
+	if c.CurrentTerm <= s.term || c.CurrentTerm != d.messageTerm() ||
+		d.timeoutNames() == 0 || s.stoodBlindly { // it may have entered that term by an election of its own
+		return spec.State{}
+	}
+	return inRole(spec.Follower)
+}
+
+// effectOfRequest returns what the answer to a request says about the state of its server.
+func (d *decoder) effectOfRequest(x exchange, c spec.State) spec.State {
+	effect := d.effectOfTerm(c)
+	switch {
+	case x.result == spec.Fails && d.l.has(names.ReplyTerm):
+		setTerm(&effect, max(d.l.number[names.ReplyTerm], c.CurrentTerm))
+		return effect
+	case x.result != spec.Holds: // a server that has a leader may refuse a vote, and keep its term
+		return effect
+	case x.request == spec.RequestVoteRequest:
+		effect.Has, effect.VotedFor = effect.Has|spec.HasVote, x.peer.id
+	case x.peer != d.s && d.s.role != spec.Leader: // another rule judges a leader that takes entries
+		setRole(&effect, spec.Follower)
+	}
+	setTerm(&effect, max(d.messageTerm(), c.CurrentTerm))
+	return effect
+}
+
+func inRole(r spec.Role) spec.State { return spec.State{Has: spec.HasRole, Role: r} }

@@ -1,0 +1,151 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A program may write the line of an action before the step, after it, or in the middle. So a Resign that shows a leader is either a
+// fault or a habit. This file decides that for the term, the role, the vote and the log: all lines of one action must agree with the first
+// whose step changes the variable.
+
+// earlyValues are those that the first line of an action has shown from before its step.
+type earlyValues struct {
+	spec.State
+	title string
+}
+
+// afterStep returns the state after an action. c is the state on its line, and effect has the values that the action leaves.
+// A value that contradicts the effect stays, unless it is from before the step.
+func (d *decoder) afterStep(c, effect spec.State) spec.State {
+	u, before := d.use, d.stateBefore(c)
+	d.readLog(&c)
+	changed := c.Has & effect.Has & differing(before, effect)
+	early := changed &^ differing(c, before) &^ u.showsAfter
+	if c.LastTerm > c.CurrentTerm || // no earlier state has an entry of a later term
+		c.LastTerm == c.CurrentTerm && c.Role == spec.Candidate && d.l.event.IsMessage() || // nor has a candidate one of its own term
+		d.l.isAfterStep() {
+		early = 0
+	}
+	if early != 0 {
+		d.noteEarlyValues(c, early)
+	}
+	if early&spec.HasTerm != 0 { // the rest belongs to that term
+		u.showsStateBefore = true
+		d.excuse(&c, c.Has)
+		setRole(&effect, spec.Follower)
+	}
+	u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
+	d.c.showsAfter |= u.showsAfter
+	d.excuse(&c, early)
+	if has(effect, spec.HasTerm) {
+		defaultTerm(&c, effect.CurrentTerm)
+	}
+	if has(effect, spec.HasRole) {
+		setRole(&c, cmp.Or(c.Role, effect.Role))
+	}
+	return c
+}
+
+// stateBefore returns the term, the role and the vote of the current server before a line that shows c.
+func (d *decoder) stateBefore(c spec.State) spec.State {
+	s := d.s
+	before := spec.State{CurrentTerm: s.term, Role: cmp.Or(s.role, spec.Follower), VotedFor: s.vote}
+	if c.CurrentTerm <= s.term {
+		return before
+	}
+	if c.CurrentTerm <= max(s.heard, 1) || // it may have started in that term, or entered it after an earlier line
+		c.CurrentTerm < d.messageTerm() { // this step does not lead there
+		before.CurrentTerm = c.CurrentTerm
+	}
+	if d.l.event.IsMessage() && c.VotedFor == spec.Nil || // the line may stand between the new term and the vote
+		c.VotedFor == s.id { // a candidate's own vote needs no line
+		before.VotedFor = c.VotedFor
+	}
+	return before
+}
+
+// differing returns which of the term, the role, the vote and the last index differ between two states.
+func differing(a, b spec.State) (fields spec.StateFields) {
+	if a.CurrentTerm != b.CurrentTerm {
+		fields |= spec.HasTerm
+	}
+	if a.Role != b.Role {
+		fields |= spec.HasRole
+	}
+	if a.VotedFor != b.VotedFor {
+		fields |= spec.HasVote
+	}
+	if a.LastIndex != b.LastIndex {
+		fields |= spec.HasLastIndex
+	}
+	return fields
+}
+
+// noteEarlyValues learns that an action shows some variables of c from before its step. One line is too little for that if other
+// actions show them from after theirs. It then needs a second one, or a later line of its server that shows the effect.
+func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
+	l, u := d.l, d.use
+	isFirst := early&^u.showsBefore != 0
+	u.showsBefore |= early
+	unusual := early & d.c.showsAfter
+	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them
+		unusual &= spec.HasTerm
+	}
+	if l.event.IsMessage() { // to acknowledge an entry without writing it is a common fault
+		unusual |= early & spec.HasLastIndex
+	}
+	switch {
+	case !isFirst:
+		conventions.Settle(&d.c.Recording, l.title)
+	case unusual != 0:
+		c.Has, d.hasEarlyValues = unusual, true
+		d.s.early = earlyValues{c, l.title}
+		d.raise(l.title, fmt.Sprintf("the %s of %s has no effect on its line, and none on a later one; if the line is written before the step, write it after",
+			l.title, d.c.NameOf(d.s.id)))
+	}
+}
+
+const wholeState = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit | spec.HasLastIndex
+
+// confirmEffect settles the doubt about the early values of a server, if c is a state of a later line and has other ones.
+func (d *decoder) confirmEffect(c spec.State) {
+	early := &d.s.early
+	if early.Has == 0 || d.hasEarlyValues || c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) == 0 {
+		return
+	}
+	if isOwnEffect := d.l.event.Step == names.UpdateTerm && has(early.State, spec.HasTerm); !isOwnEffect {
+		conventions.Settle(&d.c.Recording, early.title)
+	}
+	early.Has = 0
+}
+
+// takeEarlyLog reads the log on the line of an action that writes up to an index. If that log is from before the step, it gets a
+// step of its own, and leaves the line and its state c.
+func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
+	u := d.use
+	d.readLog(c)
+	switch {
+	case !has(*c, spec.HasLastIndex) || u.showsAfter&spec.HasLastIndex != 0 || d.l.isAfterStep():
+		return
+	case c.LastIndex < index && c.LastIndex == d.s.end:
+		d.noteEarlyValues(*c, spec.HasLastIndex)
+	case u.showsBefore&spec.HasLastIndex == 0:
+		if c.LastIndex > d.s.end && c.LastIndex >= index {
+			u.showsAfter |= spec.HasLastIndex
+			d.c.showsAfter |= spec.HasLastIndex
+		}
+		return
+	}
+	d.record(spec.Observe, spec.State{Has: c.Has & logEnd, LastIndex: c.LastIndex, LastTerm: c.LastTerm})
+	d.excuse(c, logEnd)
+	d.l.setText(names.Log, "")
+}
+
+// isAfterStep reports whether the line says that its values are from after the step.
+func (l *line) isAfterStep() bool { return strings.HasPrefix(l.paths[names.OwnTerm], "after.") }

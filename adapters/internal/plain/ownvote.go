@@ -1,0 +1,121 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/header"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// In the paper, a candidate votes for itself at once. The Timeout of raft.tla casts no vote, so its candidate may still vote for a rival.
+// A program that uses the names of raft.tla may follow either. Until its lines show which, the machine assumes no vote, and
+// a step that is legal only without one prevents a pass.
+
+// takeOwnVote takes what the profile of a header says about a candidate's own vote.
+func (d *decoder) takeOwnVote(h *header.Header) {
+	if _, isStated := h.Flags["selfVoteOnTimeout"]; isStated || h.Profile.Name == "paper" {
+		d.c.Adopt(d.c.Conventions.Stating(conventions.SelfVote, h.Profile.SelfVoteOnTimeout))
+	}
+}
+
+// learnOwnVote records whether Timeout votes. If it does, an earlier doubt stands.
+func (d *decoder) learnOwnVote(isCast bool) {
+	d.learn(conventions.SelfVote, isCast)
+	if !isCast {
+		conventions.Settle(&d.c.Recording, conventions.SelfVote.String())
+	}
+}
+
+// openOwnVote leaves the question open at the first line about an election that has a name of raft.tla.
+func (d *decoder) openOwnVote() {
+	l := d.l
+	isOfElection := l.event.Step == names.Timeout || l.event.Step == names.RequestVote && !d.shared().campaigns
+	if isOfElection && l.event.OfSpec && l.namesAction() && !d.c.Conventions.Knows(conventions.SelfVote) {
+		d.c.Adopt(conventions.LeavingOpen(d.c.Conventions, conventions.SelfVote))
+	}
+}
+
+func (d *decoder) isOwnVoteOpen() bool {
+	return conventions.IsOpen(d.c.Conventions, conventions.SelfVote)
+}
+
+// followOwnVote looks for the answer in a step of the current server.
+func (d *decoder) followOwnVote(a *spec.Action) {
+	s, c := d.s, &a.After
+	lacksVote := has(*c, spec.HasVote) && c.VotedFor == spec.Nil
+	if c.Role >= spec.Candidate {
+		d.noteCampaign(s, c.CurrentTerm)
+	}
+	switch {
+	case lacksVote && a.Kind == spec.Timeout:
+		d.learnOwnVote(false)
+	case !d.isOwnVoteOpen():
+	case lacksVote && c.Role == spec.Candidate:
+		d.learnOwnVote(false)
+	case a.Kind == spec.Timeout && c.VotedFor == s.id, a.Kind == spec.BecomeLeader && d.winsByUnloggedVote():
+		d.learnOwnVote(true)
+	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
+		s.campaigned = 0
+	case lacksVote && s.hasCampaigned():
+		d.doubtOwnVote(s, "has no vote")
+	}
+}
+
+// winsByUnloggedVote reports whether the current server has a majority only with a vote of its own, which has no line.
+func (d *decoder) winsByUnloggedVote() bool {
+	s, voters := d.s, d.c.ConfigOf(d.c.Voters)
+	if !d.c.WholeRun || !d.c.Counted || voters == nil {
+		return false
+	}
+	var votes spec.Set
+	for _, voter := range d.c.servers {
+		if _, isGranted := d.c.said[said{spec.RequestVoteResponse, voter.id, s.id, s.term}]; isGranted {
+			votes.Add(voter.id)
+		}
+	}
+	lacksOne := !voters.Quorum(votes)
+	votes.Add(s.id)
+	return lacksOne && voters.Quorum(votes)
+}
+
+// noteAsker notes the candidate of a vote request. One that asks itself follows raft.tla.
+func (d *decoder) noteAsker(x exchange) {
+	sends, handles := x.asks && !x.answer, !x.asks && !d.l.event.Response
+	namesReceiver, namesSender := sends && d.l.has(names.To), handles && d.l.has(names.From)
+	switch {
+	case x.request != spec.RequestVoteRequest || x.peer == nil:
+	case x.peer == d.s && (namesReceiver || namesSender && d.isOwnVoteOpen()):
+		d.learnOwnVote(false)
+	case sends:
+		d.noteCampaign(d.s, d.messageTerm())
+	case handles:
+		x.peer.askedOthers = max(x.peer.askedOthers, d.l.number[names.MessageTerm])
+		d.noteCampaign(x.peer, x.peer.askedOthers)
+	}
+}
+
+// noteCampaign notes that s has campaigned in a term, while it is open whether that gives it a vote.
+func (d *decoder) noteCampaign(s *server, term uint64) {
+	if d.isOwnVoteOpen() {
+		s.campaigned = max(s.campaigned, term)
+		d.testOwnVote(s)
+	}
+}
+
+// testOwnVote doubts the vote of such a candidate for a rival.
+func (d *decoder) testOwnVote(s *server) {
+	mayVoteAtOnce := d.isOwnVoteOpen() || d.holds(conventions.SelfVote)
+	if mayVoteAtOnce && s.hasCampaigned() && cmp.Or(s.vote, s.id) != s.id {
+		d.doubtOwnVote(s, "votes for "+d.c.NameOf(s.vote))
+	}
+}
+
+func (s *server) hasCampaigned() bool { return s.term != 0 && s.campaigned == s.term }
+
+func (d *decoder) doubtOwnVote(s *server, does string) {
+	d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s %s in term %d, in which it has campaigned; that is legal only if Timeout casts no vote, "+
+		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, s.term))
+}

@@ -1,0 +1,120 @@
+package plaintest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/dev/simulate"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file writes simulated runs as flat events, in the names of the manual and in those of raft.tla.
+
+// wording renames the keys of the native format.
+type wording struct {
+	action, server string
+	message, state map[string]string
+}
+
+var wordings = []wording{
+	{
+		"action", "server",
+		map[string]string{"term": "messageTerm", "lastLogIndex": "candidateLastIndex", "lastLogTerm": "candidateLastTerm"},
+		map[string]string{"lastLogIndex": "ownLastIndex", "lastLogTerm": "ownLastTerm"},
+	},
+	{
+		"event", "node",
+		map[string]string{
+			"term": "mterm", "from": "msource", "to": "mdest", "lastLogIndex": "mlastLogIndex", "lastLogTerm": "mlastLogTerm",
+			"voteGranted": "mvoteGranted", "prevLogIndex": "mprevLogIndex", "prevLogTerm": "mprevLogTerm", "entries": "mentries",
+			"leaderCommit": "mcommitIndex", "success": "msuccess", "matchIndex": "mmatchIndex",
+		},
+		map[string]string{"role": "state", "lastLogIndex": "ownLastIndex", "lastLogTerm": "ownLastTerm"},
+	},
+}
+
+func (w wording) line(s *step, withState bool) object {
+	o := nested(s, w.action, w.server, "after", "message", withState)
+	for outer, names := range map[string]map[string]string{"after": w.state, "message": w.message} {
+		inner, _ := o[outer].(object)
+		for key, value := range inner {
+			o[cmp.Or(names[key], key)] = value
+		}
+		delete(o, outer)
+	}
+	return o
+}
+
+const wholeHeader = `{"tracecheck":1,"voters":["n1","n2","n3"],"wholeRun":true}` + "\n"
+
+// expectInEachWording demands one outcome under the header and with options in its place. The first step is on line 2.
+func expectInEachWording(t *testing.T, want string, steps []step) {
+	for _, w := range wordings {
+		for _, withState := range []bool{false, true} {
+			text := write(steps, func(s *step) object { return w.line(s, withState) }, true)
+			for first, o := range map[string]check.Options{wholeHeader: {}, "\n": wholeRun} {
+				r := judge(t, first+text, o)
+				got, detail := outcome(r)
+				assert.Equal(t, want, got, "%s, state %t, options %t: %s%s", w.action, withState, o.WholeRun, detail, r.Summary.Doubt.Why)
+			}
+		}
+	}
+}
+
+func TestLegalActions(t *testing.T) {
+	for seed := range uint64(3) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { expectInEachWording(t, "conforms", draw(seed, 200, "")) })
+	}
+}
+
+// TestActionsWithOneFault: the events break a rule on the line on which the native format does.
+func TestActionsWithOneFault(t *testing.T) {
+	for _, bug := range []simulate.Bug{
+		simulate.VotesTwice, simulate.AnyLogWins, simulate.OneVoteTooFew, simulate.KeepsTerm, simulate.MatchFromOwnLog, simulate.StoresNoTerm, simulate.LeavesGap,
+	} {
+		t.Run(string(bug), func(t *testing.T) {
+			for seed := range uint64(100) {
+				steps := draw(seed, 300, bug)
+				if want, _ := outcome(judge(t, wholeHeader+write(steps, ours, true), check.Options{})); strings.HasPrefix(want, "violation") {
+					expectInEachWording(t, want, steps)
+					return
+				}
+			}
+			t.Fatal("the bug never shows")
+		})
+	}
+}
+
+// TestRequestThatNobodySent ends a legal run with a vote request that arrives with a longer log than was sent.
+func TestRequestThatNobodySent(t *testing.T) {
+	steps := draw(1, 200, "")
+	at := slices.IndexFunc(steps, func(s step) bool { return s.Kind == spec.Receive && s.Message.Type == spec.RequestVoteRequest })
+	require.Positive(t, at)
+	steps = steps[:at+1]
+	expectInEachWording(t, "conforms", steps)
+	steps[at].Message.LogIndex += 5
+	expectInEachWording(t, "inconclusive", steps)
+	assert.Contains(t, judge(t, write(steps, ours, true), wholeRun).Summary.Doubt.Why, "sends in that form")
+}
+
+// TestFirstMessageComesLate: the states before it cannot be told from a recording of states, and its message counts all the same.
+func TestFirstMessageComesLate(t *testing.T) {
+	const state = `{"node":%q,"event":%q,"currentTerm":%d,"state":%q,"votedFor":%q,"commitIndex":0,"log":[]%s}` + "\n"
+	text := wholeHeader
+	for i := range 300 {
+		text += fmt.Sprintf(state, voters[i%3], "Observe", 1, "Follower", "", "")
+	}
+	text += fmt.Sprintf(state, "n1", "Timeout", 2, "Candidate", "n1", "")
+	for index, want := range []string{"conforms", "violation at 303"} {
+		request := fmt.Sprintf(`,"mdest":"n2","mterm":2,"mlastLogIndex":%d,"mlastLogTerm":%[1]d`, index)
+		got, detail := outcome(judge(t, text+fmt.Sprintf(state, "n1", "RequestVote", 2, "Candidate", "n1", request), check.Options{}))
+		assert.Equal(t, want, got, detail)
+	}
+}

@@ -1,0 +1,107 @@
+package recording
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+)
+
+// This file decides which reader gets a line. The keys of a line give its shape (line.go), but two shapes overlap with that of an event:
+// {"action":"Restart","server":"a"} is a native action too, and a state may have the label "Timeout". Those lines are events if
+// another line of their input can be nothing else.
+
+// shapeOf returns which reader gets a line, given what the user has declared and what the trace has had.
+func (r *reader) shapeOf(l *line) shape {
+	isOfActions := r.seen[ofAction] && !r.seen[ofState] // its program may print lines of its own between them
+	switch {
+	case l.shape == ofHeader: // a header counts anywhere
+	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && r.first == ofEvent:
+		return ofEvent
+	case (l.isEvent || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
+		return ofEvent
+	case l.shape == ofCall: // a call needs no header, and may stand among actions
+	case l.shape == ofState && !r.hasHeader(): // without a header, it is the program's own JSON
+		return ofEvent
+	case l.shape != ofState && r.in.Headers.Lines == 0 && !r.seen[ofState], // nothing says yet that the input is in our format
+		isOfActions && l.shape != ofAction && !l.isBare:
+		return ofOther
+	}
+	return l.shape
+}
+
+// needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
+func (p *parser) needsEvents(object gjson.Result) bool {
+	switch p.shape {
+	case ofAction:
+		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
+	case ofState:
+		if !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
+			return false
+		}
+		s := p.spell(object)
+		p.titles = append(p.titles, s.TitlePaths...)
+		return s.IsActionWithMessage
+	}
+	return false
+}
+
+// isNested reports whether a line has a state or a message where the native format has them.
+func isNested(object gjson.Result) bool {
+	return slices.ContainsFunc([]string{"before", "after", "message.term"}, func(path string) bool { return object.Get(path).Exists() })
+}
+
+// flatKeys are those that the native format has only within an object.
+var flatKeys = []names.Key{names.OwnTerm, names.MessageTerm, names.Role, names.Commit, names.Candidate, names.To}
+
+func (f leaf) isOnlyOfEvents() bool { return slices.Contains(flatKeys, names.KeyOf(f.path)) }
+
+// keysOfMessages are those of which a line with a message has at least one.
+var keysOfMessages = []names.Key{names.MessageTerm, names.ReplyTerm, names.From, names.To, names.Message}
+
+func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, names.KeyOf(f.path)) }
+
+// noteEvent notes a line that can only be an event. If that comes after some states, they were events with their states too.
+func (r *reader) noteEvent(l *line) {
+	r.areEvents[l.shape] = true
+	if l.shape != ofState {
+		return
+	}
+	r.areEvents[ofAction] = true
+	for _, g := range r.groups {
+		if g != nil && g.hasStates {
+			g.hasStates = false
+			r.events.TakeOver(g.Name)
+		}
+	}
+}
+
+// lookAhead searches the first lines of a file for one that can only be an event, so that the lines before it go to the same reader.
+func (r *reader) lookAhead(head [][]byte) {
+	for _, text := range head {
+		o := r.lineFormat().Parse(string(text))
+		l, isValid := o.Fields, o.Syntax == jsonline.Valid
+		o.Release()
+		switch {
+		case !isValid:
+		case l.isEvent:
+			r.noteEvent(&l)
+		case l.shape == ofCall, l.shape == ofAction && isNested(gjson.ParseBytes(text)): // it is no log of events
+			return
+		}
+	}
+}
+
+// isFlatEvent is a quick guess whether a line goes to the reader of events.
+func isFlatEvent(text []byte) bool {
+	has := func(key string) bool { return gjson.GetBytes(text, key).Exists() }
+	return has("currentTerm") && (has("action") || has("event"))
+}
+
+// mayBeState reports whether a line with the name of an action may still go to the reader of states.
+func (r *reader) mayBeState(text []byte) bool {
+	return !r.areEvents[ofState] && (r.seen[ofState] || bytes.Contains(text, []byte(`"log"`)) || bytes.Contains(text, []byte(`"role"`)))
+}

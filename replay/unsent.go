@@ -1,0 +1,116 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file keeps a whole run from passing if a message arrives that nobody has sent. Unlike sent.go, it allows for the habits of
+// a program's own log: a send may have its line after the receipt, may show other fields, or may be a broadcast. And some kinds
+// of messages, such as heartbeats, may have no lines for their sends.
+
+// sendBook has the requests and answers that a whole run has sent.
+type sendBook struct {
+	isWhole bool // it has seen the run from its first line; false in the saved state of an earlier release
+	sent    sent
+	kinds   [numKindsOfSends]kindOfSend
+	unsent  map[uint64]receipt // by fingerprint
+}
+
+// kindOfSend is what the sends of one kind have shown; see [kindOf].
+type kindOfSend struct {
+	hasLines bool
+	varies   bool // they have not all shown the same fields
+	fields   spec.MessageFields
+}
+
+type receipt struct {
+	spec.Message
+	at spec.Ref
+}
+
+const numKindsOfSends = 2 * spec.NumMessageTypes
+
+// kindOf tells apart what programs often log in different places: a heartbeat and entries, or a refusal and a yes.
+func kindOf(m *spec.Message) spec.MessageType {
+	if m.Success || m.Entries > 0 {
+		return spec.NumMessageTypes + m.Type
+	}
+	return m.Type
+}
+
+// envelope returns the fingerprint of the type, the ends and the term of a message.
+func envelope(t spec.MessageType, from, to spec.ID, term uint64) uint64 {
+	return (&spec.Message{Type: t, From: from, To: to, Term: term}).Fingerprint()
+}
+
+// followSends notes the send or the receipt of a message.
+func (l *lines) followSends(a *spec.Action) {
+	b, m := &l.sends, a.Message
+	isRequest := m.Type == spec.RequestVoteRequest || m.Type == spec.AppendEntriesRequest
+	isAnswer := m.Type == spec.RequestVoteResponse || m.Type == spec.AppendEntriesResponse
+	if !b.isWhole || !isRequest && !isAnswer {
+		return
+	}
+	kind, key := &b.kinds[kindOf(&m)], envelope(m.Type, m.From, m.To, m.Term)
+	if a.Kind == spec.Send {
+		b.isWhole = m.Has&spec.MsgTerm != 0 // otherwise it may be any message
+		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
+		b.add(key)
+		if isRequest {
+			b.add(m.Fingerprint())
+		}
+		return
+	}
+	toAll := m // a broadcast names its sender as the receiver
+	toAll.To = m.From
+	broadcast := envelope(m.Type, m.From, m.From, m.Term)
+	if isRequest {
+		b.add(envelope(m.Type+1, m.To, m.From, m.Term)) // its answer need not have a line of its own
+		if kind.fields == m.Has && !kind.varies {
+			key, broadcast = m.Fingerprint(), toAll.Fingerprint()
+		}
+	}
+	isOwnAnswer := isAnswer && m.From == m.To // a server may count itself without any send
+	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording) && !isOwnAnswer
+	wouldBeKnown := kind.hasLines && !b.sent.forgot
+	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) {
+		b.await(key, receipt{m, a.Ref})
+	}
+}
+
+// mostUnsent limits the receipts that wait for the line of their send.
+const mostUnsent = 1 << 10
+
+// await remembers the first receipt of a message until its send has a line.
+func (b *sendBook) await(fingerprint uint64, r receipt) {
+	if b.unsent == nil {
+		b.unsent = make(map[uint64]receipt)
+	}
+	if b.unsent[fingerprint].at == 0 && len(b.unsent) < mostUnsent {
+		b.unsent[fingerprint] = r
+	}
+}
+
+func (b *sendBook) add(fingerprint uint64) {
+	b.sent.add(fingerprint)
+	delete(b.unsent, fingerprint)
+}
+
+// firstUnsent returns the first receipt of a message that no line sends, although others of its kind have lines. It returns 0 if there is none.
+func (l *lines) firstUnsent() (at spec.Ref, why string) {
+	b := &l.sends
+	byLine := func(a, b receipt) int { return cmp.Compare(a.at, b.at) }
+	for _, r := range slices.SortedFunc(maps.Values(b.unsent), byLine) {
+		if b.isWhole && l.writer(r.From).hasLines {
+			return r.at, fmt.Sprintf("%s receives a message that no line of %s sends in that form: %s of term %d",
+				l.group.NameOf(r.To), l.group.NameOf(r.From), r.Type, r.Term)
+		}
+	}
+	return 0, ""
+}
