@@ -51,6 +51,7 @@ func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 	}
 	if t, ok := to.(tables); ok { // the guard does not take the time for these
 		fmt.Printf("%s\n\n", measureOwn(dir, rows).RenderMarkdown())
+		fmt.Printf("%s\n\n", measureEvents(dir, rows).RenderMarkdown())
 		fmt.Printf("%s\n\n", measureCore(dir, rows).RenderMarkdown())
 		fmt.Printf("%s\n\n", measureKRaft(dir, rows).RenderMarkdown())
 		for _, w := range routed() {
