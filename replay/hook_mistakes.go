@@ -1,9 +1,9 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,60 +30,42 @@ func (t *trial) countSinceRestart(a *spec.Action) {
 	}
 }
 
-// skipsCandidacy reports whether a state breaks a rule because no state shows the candidacy before it. A candidacy is short, so
-// a recorder on a timer misses it first.
-func skipsCandidacy(r *spec.Rule, a *spec.Action) bool {
-	switch r {
-	case spec.RoleGraph:
-		return a.Kind == spec.BecomeLeader
-	case spec.TermHasCause, spec.TermIncrements, spec.GrantAnswersRequest:
-		return a.After.VotedFor != spec.Nil
+// likelyBug returns the help for a finding that has none of its own.
+func likelyBug(r *spec.Rule) string { return "the usual causes are: " + r.Causes }
+
+// addHelp begins the help of a finding about states with the likely bug. A mistake of the hook follows only if the lines point to it.
+func (t *trial) addHelp(f *Finding, a *spec.Action) {
+	mayLackState := f.strength == ifComplete // a missing line would explain the finding
+	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != a.Server
+	if mayLackState && votesForOther && f.Rule == spec.TermHasCause { // a candidacy is short, so a recorder on a timer misses it first
+		t.skipsSteps = true
 	}
-	return false
+	f.Help = cmp.Or(f.Help, likelyBug(f.Rule))
+	if mistake := t.mistakeOfHook(f, a); mistake != "" {
+		f.Help += ". " + mistake
+	} else if mayLackState {
+		f.Help += ". To rule out the hook, compare it with `tracecheck help recorders`"
+	}
 }
 
-// blameHook begins the help of a finding with the mistakes of the hook that would explain it.
-func (t *trial) blameHook(f *Finding, a *spec.Action) {
-	var causes []string
-	if _, isNear := t.suspected[f.Server]; isNear && !slices.Contains(ofAllInstances, f.Rule) {
-		causes = append(causes, fmt.Sprintf("if a killed instance of %s was still recorded, stop that when the test kills it", t.group.NameOf(f.Server)))
-	}
-	if f.Rule == spec.UpToDate || f.Rule == spec.VoteKept {
-		causes = append(causes, "if votedFor can name a leader, or a candidate that was refused, record only the votes that were granted")
-	}
-	// No missing state explains a leader without its own vote, or a follower that votes for itself: the line contradicts itself.
-	showsVote, hasOwnVote := a.After.Has&spec.HasVote != 0, a.After.VotedFor == a.Server
-	isAppointed := a.Kind == spec.BecomeLeader && showsVote && !hasOwnVote
-	campaignsAsFollower := f.Rule == spec.GrantAnswersRequest && hasOwnVote
-	mayLackState := f.strength == ifComplete // a missing line would explain the finding
-	if mayLackState && !isAppointed && !campaignsAsFollower {
-		t.skipsSteps = t.skipsSteps || skipsCandidacy(f.Rule, a)
-	}
+// mistakeOfHook returns the mistake to which the line of a finding points, or "".
+func (t *trial) mistakeOfHook(f *Finding, a *spec.Action) string {
+	c := &a.After
+	showsVote, hasOwnVote := c.Has&spec.HasVote != 0, c.VotedFor == a.Server
+	_, isNearRestart := t.suspected[f.Server]
 	switch {
-	case isAppointed && f.Rule != spec.ElectionQuorum && !f.Rule.Invariant():
-		causes = append(causes, "if the test or another server appoints this leader, that is no election of Raft, so do not record that test")
-	case !mayLackState: // each mistake below only hides or delays a step
-	case campaignsAsFollower:
-		causes = append(causes, `if the library has no role for a server that asks for votes, record it as "candidate"`)
-	case t.skipsSteps:
-		causes = append(causes, "if the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer")
-	case f.Rule == spec.FollowerCommitTold:
-		causes = append(causes, "if the leader's state has that commit index only later, record it before another thread can read it")
-	case f.Rule == spec.TermHasCause:
-		causes = append(causes, "if the test forges a message or a state, do not record that test")
+	case isNearRestart && a.Kind != spec.Restart && c.Role == spec.Leader && !slices.Contains(ofAllInstances, f.Rule): // it leads again at once
+		return fmt.Sprintf("If this line is from a killed instance of %s, stop recording that when the test kills it", t.group.NameOf(f.Server))
+	case a.Kind == spec.BecomeLeader && showsVote && !hasOwnVote:
+		return "If the test or another server appoints this leader, that is no election of Raft, so do not record that test"
+	case f.Rule == spec.GrantAnswersRequest && hasOwnVote:
+		return `If the library has no role for a server that asks for votes, record it as "candidate"`
+	case f.Rule == spec.VoteKept && t.first.State(c.VotedFor).Role == spec.Leader:
+		return "If votedFor also names the leader, record only the votes that were granted"
+	case f.Rule == spec.StepDownOnAppend && a.Kind == spec.Observe: // it has turned candidate without a new term
+		return "If it is in a pre-vote, or is about to raise its term, record it as a follower"
+	case t.skipsSteps && f.strength == ifComplete:
+		return "If the states were sampled, a step is missing here; write one after every step, before its messages can arrive, and never on a timer"
 	}
-	if f.Rule == spec.StepDownOnAppend && a.Kind == spec.Observe {
-		causes = append(causes, "if it is in a pre-vote, or is about to raise its term, record it as a follower")
-	}
-	if countsVoters := f.Rule == spec.ElectionQuorum || f.Rule == spec.CommitQuorum; countsVoters && t.shown.claims&spec.HasConfig == 0 {
-		causes = append(causes, `if the voters change, add "config" to each state`)
-	}
-	if causes == nil {
-		return
-	}
-	otherwise := "the server is at fault"
-	if f.Help != "" {
-		otherwise = f.Help
-	}
-	f.Help = strings.Join(causes, "; ") + ". Otherwise " + otherwise
+	return ""
 }

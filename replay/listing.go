@@ -2,7 +2,9 @@ package replay
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -17,6 +19,9 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 			c.listFlaw(found.Breach)
 			continue
 		}
+		if t.restsOnImpossibleLog(found.Breach) {
+			continue
+		}
 		if c.countIfHidden(found.Rule) {
 			continue
 		}
@@ -26,7 +31,7 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 		t.blameKilled(f)
 		t.noteRivals(f)
 		if t.group.OfStates {
-			t.blameHook(f, a)
+			t.addHelp(f, a)
 		}
 		f.Open = f.strength < t.strengthForViolation(f.Rule)
 		if f.Open && t.group.Complete && t.group.Apart { // the user has ruled out a missing line
@@ -39,12 +44,24 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 			t.count(f.Rule, f.strength)
 			c.list(f)
 		}
+		if found.About == hidden.ImpossibleLog && !f.Open {
+			t.impossibleLogAt = f.Ref
+		}
 		t.faulty.Add(f.Server)
 		t.strongestFinding = max(t.strongestFinding, f.strength)
 		t.lines.signs.beginnings.noteFinding(&t.lines.writer(a.Server).beginning)
 		c.undecided = true
 	}
 }
+
+// restsOnImpossibleLog reports whether a breach may be untrue, because an earlier line has a log that breaks Log Matching. The machine
+// knows a log by its last entry, so it can no longer tell which entries a server holds.
+func (t *trial) restsOnImpossibleLog(b *spec.Breach) bool {
+	return t.impossibleLogAt != 0 && t.impossibleLogAt != b.Ref && slices.Contains(comparingEntries, b.Rule.ID)
+}
+
+// comparingEntries are the rules that look up an entry before the end of a log.
+var comparingEntries = []string{"L01", "L02", "L03", "L04", "L06", "L09", "L11", "C02", "C04", "P03", "P06", "I03", "I04", "I05", "I07", "I09"}
 
 // finding turns a breach into a finding. It is weaker than the readings say if its line is in doubt.
 func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
@@ -91,8 +108,22 @@ func (c *Checker) Quality(rule *spec.Rule, ref spec.Ref, message string) *Findin
 
 // Mistake is [Checker.Quality] for a line that was not understood. Findings with the same about are folded.
 func (c *Checker) Mistake(rule *spec.Rule, ref spec.Ref, about, message string) *Finding {
-	return c.listFlawAbout(about, &spec.Breach{Rule: rule, Ref: ref, Message: message})
+	quorum := ruleOfTally[about]
+	if quorum == nil || len(c.trials) == 0 {
+		return c.listFlawAbout(about, &spec.Breach{Rule: rule, Ref: ref, Message: message})
+	}
+	if c.countIfHidden(quorum) {
+		return nil
+	}
+	f := &Finding{Breach: spec.Breach{Rule: quorum, Ref: ref, Message: message, About: about, Help: likelyBug(quorum)}, Open: true, strength: inDoubt}
+	f.Doubt("the program keeps something else under that name")
+	c.trials[f.Group].count(quorum, inDoubt)
+	c.undecided = true
+	return c.list(f)
 }
+
+// ruleOfTally has the rule that a server seems to break if its own tally lacks a majority.
+var ruleOfTally = map[string]*spec.Rule{hidden.MinorityOfCopies: spec.CommitQuorum, hidden.MinorityOfVotes: spec.ElectionQuorum}
 
 func (c *Checker) listFlaw(b *spec.Breach) *Finding { return c.listFlawAbout("", b) }
 

@@ -27,6 +27,7 @@ type recordedStates struct {
 	isMisplaced        bool     // a state has broken a rule, and the line that allows it may have the same time
 	followsRestartLine bool     `state:"-"` // of the current state
 	isDeclaredComplete bool     // by the user, beside what the header says
+	impossibleLogAt    spec.Ref // the line of a violation by a log that no leader can have had; 0 if there is none
 	skipsSteps         bool     // a finding has shown the result of an election without its beginning
 	hasLostLine        bool     // the run is no longer whole
 	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none

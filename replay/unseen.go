@@ -2,6 +2,8 @@ package replay
 
 import (
 	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // This file lists the classic bugs (see bugs.go) that a pass does not rule out, because the recording lacks what would show them.
@@ -19,7 +21,10 @@ type Unseen struct {
 	voters   string   // the --voters flag to advise, or "" if the voters are known
 	hasCalls bool     // RPCs are recorded too
 	hasGaps  bool     // --whole-run must not be advised
+	aloneMark
 }
+
+type aloneMark = hidden.AloneMark
 
 // unseen returns the bugs for which the steps of the user's own recording lack a value, or each rule was left undecided at some step.
 // It returns nil for the log of a system that the user only operates.

@@ -17,7 +17,7 @@ func (w *writer) briefAccount(r *Report) {
 	}
 	s := r.Summary
 	for _, text := range r.decisiveUnread() {
-		w.field("unread", 100, text)
+		w.field("unread", text)
 	}
 	if s.Verdict == replay.Inconclusive && s.Unanswered && !r.withoutLogs() {
 		w.advice(r)
@@ -83,7 +83,7 @@ func (r *Report) shortFiles() string {
 func (w *writer) fullAccount(r *Report) {
 	l, s := &r.Lines, r.Summary
 	w.aspects(r, "", true)
-	w.field("files", 100, r.shortFiles())
+	w.field("files", r.shortFiles())
 	if r.Adapter != "" {
 		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
 	}
@@ -110,7 +110,7 @@ func (w *writer) advice(r *Report) {
 	}
 	label := "more"
 	for _, text := range r.more() {
-		w.field(label, 100, text)
+		w.field(label, text)
 		label = ""
 	}
 }

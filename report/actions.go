@@ -32,14 +32,14 @@ func (r *Report) FewSteps() bool {
 // skipped names the properties that a verdict does not cover.
 func (w *writer) skipped(u *Use) {
 	if u != nil && len(u.Skipped) > 0 && !u.ReadsLog {
-		w.field("skipped", 100, strings.Join(u.Skipped, ", ")+": not checked, or only in part, such as the []P and [][A]_v of a property")
+		w.field("skipped", strings.Join(u.Skipped, ", ")+": not checked, or only in part, such as the []P and [][A]_v of a property")
 	}
 }
 
 // actions says which actions were never taken.
 func (w *writer) actions(u *Use) {
 	if u != nil && len(u.Actions) > 0 {
-		w.field("actions", 100, u.String())
+		w.field("actions", u.String())
 	}
 }
 

@@ -95,7 +95,7 @@ func (w *writer) aspects(r *Report, amount string, inFull bool) {
 func (w *writer) aspect(label string, texts ...string) {
 	for _, text := range texts {
 		if text != "" {
-			w.wrapped(wideMargin(label), 100, text)
+			w.wrapped(wideMargin(label), text)
 			label = ""
 		}
 	}

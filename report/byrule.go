@@ -77,7 +77,9 @@ func (w *writer) repeats(r *Report, alike []fault, o TextOptions) {
 	rule := first.Rule.ID + " " + first.Rule.Name
 	if r.isExplainedEarlier(first, o) {
 		w.printf("%s: and %d more like the one above, the first at %s\n", rule, count, first.Pos)
-	} else if count > 1 {
+	} else if count == 2 {
+		w.printf("%s: and 1 more at %s\n", rule, last)
+	} else if count > 2 {
 		w.printf("%s: and %d more like the one at %s, the last at %s\n", rule, count-1, first.Pos.within(), last)
 	}
 }
@@ -124,7 +126,7 @@ func (w *writer) brokenRules(r *Report) {
 		if count > 1 {
 			where += fmt.Sprintf(" and %s more", prose.Thousands(count-1))
 		}
-		w.field(f.Rule.ID, 100, fmt.Sprintf("%s (%s)", f.labelled(f.Message), where))
+		w.field(f.Rule.ID, fmt.Sprintf("%s (%s)", f.labelled(f.Message), where))
 		listed += count
 	}
 	if listed >= r.Summary.Violations {
@@ -133,10 +135,10 @@ func (w *writer) brokenRules(r *Report) {
 	for _, c := range r.Summary.Coverage {
 		isListed := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Rule.ID == c.Rule.ID })
 		if c.Broken > 0 && !isListed {
-			w.field(c.Rule.ID, 100, fmt.Sprintf("%s against the rule that %s", prose.Plural(c.Broken, "finding"), c.Rule.Statement))
+			w.field(c.Rule.ID, fmt.Sprintf("%s against the rule that %s", prose.Plural(c.Broken, "finding"), c.Rule.Statement))
 		}
 	}
-	w.field("", 100, fmt.Sprintf("--max-violations 0 lists %s", prose.Plural(r.Summary.Violations-listed, "further violation")))
+	w.field("", fmt.Sprintf("--max-violations 0 lists %s", prose.Plural(r.Summary.Violations-listed, "further violation")))
 }
 
 // rulesOfAll counts the violations of each rule, if several traces have any.

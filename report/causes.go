@@ -18,7 +18,7 @@ import (
 // FindingsText writes findings of a trace that has ended. Those that follow an accident stand below it, and only the first
 // is written in full, unless the options are verbose.
 func FindingsText(out io.Writer, r *Report, findings []*Finding, o TextOptions) error {
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	var told *Finding
 	if o.BeforeSummary && !o.Verbose {
 		told = r.inHeadline()
@@ -111,7 +111,7 @@ const manyLosses = 3
 // LossesText writes what was lost. Of many losses with one cause only the first is written in full, unless the options are
 // verbose.
 func LossesText(out io.Writer, r *Report, o TextOptions) error {
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	for _, alike := range lists.GroupBy(r.Losses(), func(l *Loss) string { return l.Cause }) {
 		full := len(alike)
 		if full >= manyLosses && !o.Verbose {
@@ -145,7 +145,7 @@ func (w *writer) lossCauses(losses []loss.Loss) {
 		if n := len(lists.GroupBy(alike, func(l loss.Loss) string { return l.Of })); n > 1 {
 			of = prose.Plural(n, "partition")
 		}
-		w.field(label, 100, fmt.Sprintf("%s of %s: %s", prose.Plural(records, "record"), of, alike[0].Cause))
+		w.field(label, fmt.Sprintf("%s of %s: %s", prose.Plural(records, "record"), of, alike[0].Cause))
 		label = ""
 	}
 }

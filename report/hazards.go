@@ -34,10 +34,10 @@ func (w *writer) hazards(r *Report) {
 		if h.Count > 1 {
 			at += " and " + prose.Plural(h.Count-1, "more line")
 		}
-		w.field("hazard", 100, fmt.Sprintf("%s, at %s: %s. That breaks no rule, but it is safe only by luck.", h.Issue, at, h.Message))
-		w.field("remedy", 100, h.Remedy)
+		w.field("hazard", fmt.Sprintf("%s, at %s: %s. That breaks no rule, but it is safe only by luck.", h.Issue, at, h.Message))
+		w.field("remedy", h.Remedy)
 		if r.failsOn("hazard") {
-			w.field("", 100, "To accept this hazard and fail on the others, add --skip "+h.Name)
+			w.field("", "To accept this hazard and fail on the others, add --skip "+h.Name)
 		}
 	}
 }

@@ -209,27 +209,27 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 		if places[k] != "" {
 			margin = fmt.Sprintf("  %-*s  ", width, places[k])
 		}
-		w.wrapped(margin, 100, e.Text)
+		w.wrapped(margin, e.Text)
 		below, step := strings.Repeat(" ", len(margin)), e.Next
 		if i := e.incident; i != nil {
-			w.joined(below+"see   ", 100, r.clues(i), " · ")
+			w.joined(below+"see   ", r.clues(i), " · ")
 			step = strings.ReplaceAll(step, i.Server, "")
 		}
 		if step != "" && !advised[step] {
 			if !w.steps(below+"next  ", advice.Numbered(e.Next)) {
-				w.wrapped(below+"next  ", 100, e.Next)
+				w.wrapped(below+"next  ", e.Next)
 			}
 		}
 		advised[step] = true
 	}
 	w.unexplained(r, r.Notable())
-	w.fieldOrSteps("next", 100, r.nextStep())
+	w.fieldOrSteps("next", r.nextStep())
 }
 
 // fieldOrSteps is [writer.field] for a text that may be the steps of a repair.
-func (w *writer) fieldOrSteps(label string, width int, text string) {
+func (w *writer) fieldOrSteps(label, text string) {
 	if !w.steps(w.margin(label), advice.Numbered(text)) {
-		w.field(label, width, text)
+		w.field(label, text)
 	}
 }
 
@@ -278,7 +278,7 @@ func (r *Report) when(p story.Place) string {
 }
 
 // wrapped writes a text behind a margin, with all further lines below the first one.
-func (w *writer) wrapped(margin string, width int, text string) {
+func (w *writer) wrapped(margin, text string) {
 	var words []string
 	for _, word := range wordsOf(text) {
 		if n := len(words); n > 0 && slices.Contains(units, strings.TrimRight(word, ".,;:)")) {
@@ -287,7 +287,7 @@ func (w *writer) wrapped(margin string, width int, text string) {
 			words = append(words, word)
 		}
 	}
-	w.joined(margin, width, words, " ")
+	w.joined(margin, words, " ")
 }
 
 // wordsOf splits a text at its blanks. A command between backquotes is one word, since a line break would end it in a shell.
@@ -306,10 +306,10 @@ func wordsOf(text string) (words []string) {
 var units = []string{"µs", "ms", "s", "min", "h"}
 
 // joined is [writer.wrapped] for parts that each stay on one line.
-func (w *writer) joined(margin string, width int, parts []string, separator string) {
+func (w *writer) joined(margin string, parts []string, separator string) {
 	line := margin + parts[0]
 	for _, part := range parts[1:] {
-		if utf8.RuneCountInString(line+separator+part) > width {
+		if utf8.RuneCountInString(line+separator+part) > w.lineWidth() {
 			w.printf("%s\n", strings.TrimRight(line, " "))
 			line = strings.Repeat(" ", utf8.RuneCountInString(margin)) + part
 		} else {

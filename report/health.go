@@ -27,21 +27,21 @@ func (w *writer) health(r *Report, verbose bool) {
 	h := r.Health
 	isAskedFor := r.healthExitCode() != 0
 	if how := health.HowToDecide(h); how != "" && (isAskedFor || h != nil && r.worst() == nil) {
-		w.field("health", 100, "unknown. "+how)
+		w.field("health", "unknown. "+how)
 	}
 	switch {
 	case h == nil:
 		return
 	case !r.isHealthOfLogs():
-		w.field("status", 100, h.Text()+" "+h.Conclusion())
+		w.field("status", h.Text()+" "+h.Conclusion())
 		w.members(h)
 	case r.Status != nil:
-		w.field("status", 100, r.Status.Text)
+		w.field("status", r.Status.Text)
 		fallthrough
 	case verbose:
 		w.members(h)
 	}
-	w.fieldOrSteps("next", 100, r.healthStep().Text)
+	w.fieldOrSteps("next", r.healthStep().Text)
 }
 
 // healthStep is the next step for the state at the end. It is empty if the logs have decided the health and show an

@@ -62,7 +62,7 @@ func (r *Report) dataOutcome() string {
 // unreadData says what could not be read, unless the headline has.
 func (w *writer) unreadData(r *Report) {
 	if r.Held != nil && r.Summary.Verdict != replay.DamagedInput {
-		w.field("unread", 100, r.Held.Unread)
+		w.field("unread", r.Held.Unread)
 	}
 }
 

@@ -90,11 +90,11 @@ func (w *writer) history(r *Report) {
 	if !h.NoModel {
 		text += " (--model chooses another)"
 	}
-	w.field("history", 100, text)
+	w.field("history", text)
 	for _, why := range h.Undecided[:min(len(h.Undecided), listedUnknown)] {
-		w.field("", 100, "not judged: "+why)
+		w.field("", "not judged: "+why)
 	}
 	if n := len(h.Undecided) - listedUnknown; n > 0 {
-		w.field("", 100, fmt.Sprintf("and %d more keys that were not judged", n))
+		w.field("", fmt.Sprintf("and %d more keys that were not judged", n))
 	}
 }

@@ -42,16 +42,13 @@ func (r *Report) Losses() (losses []*Loss) {
 
 // LossText writes what was lost, when, which lines prove it, and which setting allows it.
 func LossText(out io.Writer, l *Loss, o TextOptions) error {
-	if o.Width == 0 {
-		o.Width = 100
-	}
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	w.lossTitle(l, o)
 	w.printf("   --> %s\n", l.Pos)
-	w.field("when", o.Width, l.Time)
-	w.why(l.Pos, withBrokers(l.Why), o.Width)
-	w.field("clients", o.Width, missed(l.Missed))
-	w.field("allowed", o.Width, l.Allowed)
+	w.field("when", l.Time)
+	w.why(l.Pos, withBrokers(l.Why))
+	w.field("clients", missed(l.Missed))
+	w.field("allowed", l.Allowed)
 	w.printf("\n")
 	return w.err
 }
@@ -158,20 +155,20 @@ func (w *writer) data(r *Report, showsNotes bool) {
 	if a == nil {
 		return
 	}
-	w.field("data", 100, a.Scope+": "+dataOutcome(r.Summary))
+	w.field("data", a.Scope+": "+dataOutcome(r.Summary))
 	w.elections(r, a.Elections)
 	w.lossCauses(a.Losses)
 	for _, u := range a.Unknown[:min(len(a.Unknown), listedUnknown)] {
-		w.field("", 100, "not known: "+u)
+		w.field("", "not known: "+u)
 	}
 	if n := len(a.Unknown) - listedUnknown; n > 0 {
-		w.field("", 100, fmt.Sprintf("and %d more that are not known", n))
+		w.field("", fmt.Sprintf("and %d more that are not known", n))
 	}
 	if a.Clients != nil {
 		w.clients(a.Clients)
 	}
 	if !showsNotes || !r.hasPartitionSteps() {
-		w.field("next", 100, r.rescue())
+		w.field("next", r.rescue())
 	}
 }
 
@@ -188,7 +185,7 @@ func (r *Report) rescue() string {
 func (w *writer) elections(r *Report, all []loss.Election) {
 	label, full := "unclean", min(len(all), listedUnknown)
 	for _, e := range all[:full] {
-		w.field(label, 100, strings.TrimSpace(fmt.Sprintf("%s %s (%s)", e.Time, e.Message, r.at(r.Place(e.Ref)))))
+		w.field(label, strings.TrimSpace(fmt.Sprintf("%s %s (%s)", e.Time, e.Message, r.at(r.Place(e.Ref)))))
 		label = ""
 	}
 	var names []string
@@ -199,7 +196,7 @@ func (w *writer) elections(r *Report, all []loss.Election) {
 		names = append(names, "and others")
 	}
 	if names != nil {
-		w.field("", 100, fmt.Sprintf("and %d more, in %s; -o json lists each", len(all)-full, strings.Join(names, ", ")))
+		w.field("", fmt.Sprintf("and %d more, in %s; -o json lists each", len(all)-full, strings.Join(names, ", ")))
 	}
 }
 
@@ -209,12 +206,12 @@ func (w *writer) clients(c *loss.Clients) {
 	if c.Stored > 0 {
 		text += fmt.Sprintf("; of the acknowledged, %s are on the brokers, %s were deleted and %s compacted", prose.Thousands(c.Stored), prose.Thousands(c.Deleted), prose.Thousands(c.Compacted))
 	}
-	w.field("clients", 100, text)
+	w.field("clients", text)
 	for _, note := range c.Notes[:min(len(c.Notes), listedUnknown)] {
-		w.field("", 100, note)
+		w.field("", note)
 	}
 	if n := len(c.Notes) - listedUnknown; n > 0 {
-		w.field("", 100, fmt.Sprintf("and %d more notes in -o json", n))
+		w.field("", fmt.Sprintf("and %d more notes in -o json", n))
 	}
 }
 

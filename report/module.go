@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/replay"
@@ -71,7 +70,7 @@ func (w *writer) secondOpinion(r *Report) {
 	if m == nil || r.Summary.Verdict == replay.Conforms {
 		return
 	}
-	w.field("module", 100, m.Name+" "+r.opinionOn(m, r.firstViolationAt()))
+	w.field("module", m.Name+" "+r.opinionOn(m, r.firstViolationAt()))
 }
 
 // firstViolationAt returns 0 if no violation is listed.
@@ -90,14 +89,13 @@ func (r *Report) opinionOn(m *replay.Module, violation spec.Ref) string {
 	line := func(at spec.Ref) string { return r.at(r.Place(at)) }
 	switch outcome, at := outcomeOf(m); {
 	case outcome == moduleRefuses && at == violation:
-		return "refuses " + line(violation) + " too"
+		return "(the TLA+ specification) agrees: it refuses " + line(violation) + " too"
 	case outcome == moduleRefuses && violation != 0:
 		return "first refuses " + line(at) + ", not " + line(violation) + more
 	case outcome == moduleRefuses:
 		return "refuses " + line(at) + ", which changes no verdict" + more
 	case m.Stop != 0:
-		why, _, _ := strings.Cut(m.WhyStop, ";") // without its advice
-		return "stops at " + line(at) + ": " + why + more
+		return "stops at " + line(at) + ": " + m.WhyStop + more
 	case m.Unchecked:
 		return "has judged only " + prose.Plural(m.Allowed, "step") + more
 	case violation != 0:

@@ -92,7 +92,7 @@ func (w *writer) seen(sum []replay.Situation) bool {
 		}
 	}
 	w.printf("situations: %d of %d occurred\n", len(counts), len(sum))
-	w.field("seen", 100, strings.Join(counts, ", "))
+	w.field("seen", strings.Join(counts, ", "))
 	return true
 }
 
@@ -105,7 +105,7 @@ func (w *writer) topic(all []replay.Situation) {
 	}
 	first := absent[0]
 	if first.Optional() && len(absent) == len(all) {
-		w.wrapped("  ", 100, fmt.Sprintf("%s: 0 of %d. %s", first.Topic, len(all), toBegin(all)))
+		w.wrapped("  ", fmt.Sprintf("%s: 0 of %d. %s", first.Topic, len(all), toBegin(all)))
 		return
 	}
 	w.printf("  %s: %d of %d. How to cause those that are missing:\n", first.Topic, len(all)-len(absent), len(all))
@@ -114,7 +114,7 @@ func (w *writer) topic(all []replay.Situation) {
 		if s.NeedsSteps {
 			how += "; RPCs alone cannot show it"
 		}
-		w.wrapped(fmt.Sprintf("    %-31s", s.Name), 100, how)
+		w.wrapped(fmt.Sprintf("    %-31s", s.Name), how)
 	}
 }
 
@@ -156,7 +156,7 @@ func (w *writer) absent(situations []replay.Situation) {
 		if s.NeedsSteps {
 			text += recordState
 		}
-		w.field("never", 100, text)
+		w.field("never", text)
 	}
 }
 
@@ -182,7 +182,7 @@ func Untested(sum []replay.Situation) string {
 //
 // Unless all is set, the situations are listed only with -v, and if a trace is from the user's own recorder.
 func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
-	w := &writer{w: out, isWide: true}
+	w := &writer{w: out, columns: o.Width, isWide: true}
 	w.sharedNotes(rs, o)
 	w.isWide = false
 	sum := SituationsOf(rs)
@@ -231,6 +231,6 @@ func (w *writer) sharedNotes(rs []*Report, o TextOptions) {
 		}
 	}
 	for _, note := range notes[:min(len(notes), most)] {
-		w.field(note.Topic, 100, fmt.Sprintf("in %s, %s", prose.Plural(traces[note], "trace"), note.Text))
+		w.field(note.Topic, fmt.Sprintf("in %s, %s", prose.Plural(traces[note], "trace"), note.Text))
 	}
 }

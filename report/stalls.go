@@ -40,9 +40,9 @@ func (r *Report) stallSentence(s stall.Stall) string {
 func (w *writer) stalls(r *Report) {
 	for _, alike := range lists.GroupBy(r.Summary.Stalls, func(s stall.Stall) string { return s.Advice }) {
 		for _, s := range alike {
-			w.field("stall", 100, r.stallSentence(s))
+			w.field("stall", r.stallSentence(s))
 		}
-		w.field("next", 100, alike[0].Advice)
+		w.field("next", alike[0].Advice)
 	}
 }
 

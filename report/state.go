@@ -226,7 +226,7 @@ func (r *Report) ending() []entry {
 func (w *writer) opening(all []entry) []entry {
 	for _, e := range all {
 		if e.isState {
-			w.wrapped("  ", 100, e.Text)
+			w.wrapped("  ", e.Text)
 		}
 	}
 	return slices.DeleteFunc(all, func(e entry) bool { return e.isState })

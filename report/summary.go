@@ -12,7 +12,7 @@ import (
 // Summary writes the outcome of one trace: the verdict in one line, what happened, and how much was checked. The first
 // line is enough for a trace that passes among others.
 func Summary(out io.Writer, r *Report, o TextOptions) error {
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	s := r.Summary
 	hasTable := s.Verdict == replay.Conforms && !o.Verbose
 	w.isWide = hasTable || !o.Verbose && r.mayReassure() // as "not checked" may be among the labels
@@ -74,28 +74,28 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	}
 
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
-		w.field("help", 100, f.Help)
+		w.field("help", f.Help)
 	}
 	if s.Verdict == replay.Inconclusive && s.Unanswered && r.Setting != "" {
-		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
+		w.field("help", "to log enough for a verdict, "+r.Setting)
 	}
 	mayLackLines := slices.ContainsFunc(r.Findings, r.isDecidedIfComplete)
 	mayBeComplete := !s.Records() && !s.Spoilt && r.Against == ""
 	if r.needsRows() {
 		w.rowsAsNextStep(r)
 	} else if mayLackLines && mayBeComplete && s.Verdict == replay.Inconclusive {
-		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), to rule out a missing line")
+		w.field("certain", "number the lines of each server, or say that none is missing (--complete), to rule out a missing line")
 	}
 	w.unseen(r.unseenInPass())
 	if u := s.Unseen; u != nil && r.hasRows() && s.Verdict == replay.Inconclusive && s.Unanswered {
-		w.field("more", 100, u.Next())
+		w.field("more", u.Next())
 	}
 	for _, note := range r.notes(o.Verbose) {
 		w.note(r, note)
 	}
 	w.aspect("assumed", r.unproved(o.Verbose)...)
 	if o.Verbose {
-		w.field("unknown", 100, r.unknownEventsText())
+		w.field("unknown", r.unknownEventsText())
 		w.otherUnexplained(r)
 		w.aspect("guessed", r.guessed(r.Assumed.Guesses(), len(r.Assumed))...)
 		w.leftOut(r)
@@ -117,10 +117,10 @@ func isPlan(note replay.Note) bool { return note.Topic == "next" }
 func (w *writer) note(r *Report, note replay.Note) {
 	label := note.Topic
 	if isPlan(note) && r.rescue() != "" {
-		w.field(label, 100, r.rescue())
+		w.field(label, r.rescue())
 		label = ""
 	}
-	w.fieldOrSteps(label, 100, note.Text)
+	w.fieldOrSteps(label, note.Text)
 }
 
 // notes returns the notes to print, each with its place.

@@ -20,7 +20,7 @@ import (
 // Survivors writes what to do with the disks of a stopped cluster, why, who holds what, and the steps to
 // recover.
 func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	paint := color.New(color.Bold)
 	if o.Color {
 		paint.EnableColor()
@@ -32,7 +32,7 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 		w.diskHistory(i+1, h, r.System)
 	}
 	for _, reason := range r.Reasons() {
-		w.wrapped("  ", 100, reason)
+		w.wrapped("  ", reason)
 	}
 	w.printf("\n%s\n", Raw(disksTable(r)))
 	if r.Best != nil {
@@ -41,20 +41,20 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 	}
 	for _, d := range everyDisk(r) {
 		if d.Torn != "" {
-			w.wrapped("", 100, d.Name+": the last write is incomplete, as is normal after a crash ("+d.Torn+").")
+			w.wrapped("", d.Name+": the last write is incomplete, as is normal after a crash ("+d.Torn+").")
 		}
 		for _, x := range d.Damage {
 			where := x.Where + ": "
 			if x.Where == d.Name { // a backup is a single file
 				where = ""
 			}
-			w.wrapped("", 100, d.Name+": damaged: "+where+x.What+".")
+			w.wrapped("", d.Name+": damaged: "+where+x.What+".")
 		}
 		if d.Beyond.Index > 0 {
-			w.wrapped("", 100, d.Name+": after the damage there are entries up to "+r.System.Show(d.Beyond)+". They are not counted.")
+			w.wrapped("", d.Name+": after the damage there are entries up to "+r.System.Show(d.Beyond)+". They are not counted.")
 		}
 		for _, note := range d.Notes {
-			w.wrapped("", 100, d.Name+": "+note+".")
+			w.wrapped("", d.Name+": "+note+".")
 		}
 	}
 	if steps := r.Steps(); len(steps) > 0 {
@@ -71,10 +71,10 @@ func (w *writer) step(margin, text string) {
 		prose, rest, _ := strings.Cut(text, ": `")
 		command, rest, found := strings.Cut(rest, "`")
 		if !found {
-			w.wrapped(margin, 100, text)
+			w.wrapped(margin, text)
 			return
 		}
-		w.wrapped(margin, 100, prose+":")
+		w.wrapped(margin, prose+":")
 		w.printf("%s    %s\n", indent, command)
 		margin, text = indent, strings.TrimLeft(rest, ". ")
 	}
@@ -87,9 +87,9 @@ func (w *writer) diskHistory(number int, h survivors.History, system *survivors.
 	for _, d := range h.Disks {
 		paths = append(paths, d.Path)
 	}
-	w.joined("    disks       ", 100, paths, ", ")
+	w.joined("    disks       ", paths, ", ")
 	if len(h.Voters) > 0 {
-		w.joined("    voters      ", 100, h.Voters, ", ")
+		w.joined("    voters      ", h.Voters, ", ")
 	}
 	write := system.Entry + " " + system.Number(h.LastWrite.Index)
 	if h.Revision > 0 {

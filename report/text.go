@@ -38,9 +38,13 @@ type writer struct {
 	w   io.Writer
 	err error
 
+	columns int      // see [TextOptions.Width]
 	repairs []string // those whose steps it has written
 	isWide  bool     // every label has the width of "not checked"
 }
+
+// lineWidth returns the column at which text is wrapped.
+func (w *writer) lineWidth() int { return cmp.Or(w.columns, 100) }
 
 func (w *writer) printf(format string, args ...any) {
 	if w.err == nil {
@@ -54,13 +58,10 @@ func Text(out io.Writer, f *Finding, o TextOptions) error { return fault{proof: 
 // text writes the proof of a fault in full, and a row for each finding that agrees.
 func (x fault) text(out io.Writer, o TextOptions) error {
 	f := x.proof
-	if o.Width == 0 {
-		o.Width = 100
-	}
-	w := &writer{w: out}
+	w := &writer{w: out, columns: o.Width}
 	w.title(f, o)
 	if f.Line != nil {
-		excerpt(w, f, o)
+		excerpt(w, f)
 	}
 	if f.Condition != nil {
 		condition(w, f.Condition)
@@ -69,34 +70,34 @@ func (x fault) text(out io.Writer, o TextOptions) error {
 	if f.ofKRaft {
 		statement = strings.NewReplacer(" a term", " an epoch", " term", " epoch").Replace(statement)
 	}
-	w.field("rule", o.Width, statement)
+	w.field("rule", statement)
 	if f.Rule.Cite != "" {
-		w.field("", o.Width, f.Rule.Cite)
+		w.field("", f.Rule.Cite)
 	}
-	w.field("spec", o.Width, f.inModule())
+	w.field("spec", f.inModule())
 	if !f.Rule.Quality() {
 		label := "before"
 		if f.Rule.AboutState {
 			label = "state"
 		}
-		w.field(label, o.Width, f.labelled(f.Before))
-		w.field("step", o.Width, f.labelledStep())
-		w.why(f.Pos, f.labelledWhy(), o.Width)
+		w.field(label, f.labelled(f.Before))
+		w.field("step", f.labelledStep())
+		w.why(f.Pos, f.labelledWhy())
 	}
 	label := "also"
 	for _, row := range x.alsoRows() {
-		w.field(label, o.Width, row)
+		w.field(label, row)
 		label = ""
 	}
-	w.field("allowed", o.Width, f.labelled(f.Allowed))
-	w.field("or", o.Width, f.Otherwise())
-	w.fieldOrSteps("help", o.Width, f.labelled(f.Help))
-	w.field("caution", o.Width, f.Caveat)
+	w.field("allowed", f.labelled(f.Allowed))
+	w.field("or", f.Otherwise())
+	w.fieldOrSteps("help", f.labelled(f.Help))
+	w.field("caution", f.Caveat)
 	switch {
 	case f.After && f.Server == spec.Nil:
-		w.field("note", o.Width, "after an earlier violation, so this may be its consequence")
+		w.field("note", "after an earlier violation, so this may be its consequence")
 	case f.After:
-		w.field("note", o.Width, "after an earlier violation of this server, so this may be its consequence")
+		w.field("note", "after an earlier violation of this server, so this may be its consequence")
 	}
 	for _, other := range x.sameStep { // scripts look for the first word of each finding, so that line stays
 		w.firstLine(other, o, " (the same step)")
@@ -196,7 +197,7 @@ func Afterwards(out io.Writer, r *Report, o TextOptions) (err error) {
 	for _, f := range printed {
 		err = errors.Join(err, Withdrawn(out, f))
 	}
-	w := &writer{w: out, err: err}
+	w := &writer{w: out, columns: o.Width, err: err}
 	for _, alike := range r.alikeFaults(printed, o) {
 		w.repeats(r, alike, o)
 	}
@@ -204,7 +205,7 @@ func Afterwards(out io.Writer, r *Report, o TextOptions) (err error) {
 }
 
 // field writes a labelled text, wrapped under its own column.
-func (w *writer) field(label string, width int, text string) {
+func (w *writer) field(label, text string) {
 	if text == "" {
 		return
 	}
@@ -216,7 +217,7 @@ func (w *writer) field(label string, width int, text string) {
 			word += " "
 		}
 		n := utf8.RuneCountInString(word)
-		if used+n > width && used > len(indent) {
+		if used+n > w.lineWidth() && used > len(indent) {
 			w.printf("%s\n", strings.TrimRight(line, " "))
 			line, used = indent, len(indent)
 		}
@@ -237,9 +238,9 @@ func (w *writer) margin(label string) string {
 func wideMargin(label string) string { return fmt.Sprintf("  %-*s", len("not checked  "), label) }
 
 // excerpt shows the pieces of the source line that matter, with carets below.
-func excerpt(w *writer, f *Finding, o TextOptions) {
+func excerpt(w *writer, f *Finding) {
 	number := strconv.FormatUint(f.Pos.Line, 10)
-	room := o.Width - len(number) - 3
+	room := w.lineWidth() - len(number) - 3
 	text, marks := window(f.Line, f.Spans, room)
 	w.printf("%s | %s\n", number, text)
 	if strings.Contains(marks, "^") {

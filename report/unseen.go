@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/replay"
 )
@@ -34,13 +35,14 @@ func byTheme(u *replay.Unseen) [][]replay.Bug {
 	return lists.GroupBy(u.Bugs, func(b replay.Bug) string { return b.Theme })
 }
 
-// firstAddition returns the next step after a pass, without the alternative that its second sentence offers. u may be nil.
+// firstAddition returns the next step after a pass, without its alternative. u may be nil.
 func firstAddition(u *replay.Unseen) string {
 	if u == nil {
 		return ""
 	}
-	step, _, _ := strings.Cut(u.Next(), ". ")
-	return strings.Replace(step, " of them", " of the bugs that it may miss", 1)
+	alone := *u
+	hidden.SetStandsAlone(&alone)
+	return alone.Next()
 }
 
 // unseen lists the ids of some bugs by their themes, and the next step. u may be nil.
@@ -54,10 +56,10 @@ func (w *writer) unseen(u *replay.Unseen) {
 		for _, b := range bugs {
 			ids = append(ids, b.ID)
 		}
-		w.field(label, 100, bugs[0].Theme+": "+strings.Join(ids, ", "))
+		w.field(label, bugs[0].Theme+": "+strings.Join(ids, ", "))
 		label = ""
 	}
-	w.field("next", 100, u.Next())
+	w.field("next", u.Next())
 }
 
 // unseenInPasses returns the bugs that none of the passes could have shown, or nil.

@@ -11,7 +11,7 @@ import (
 const maxPlaceWidth = 28
 
 // why writes the evidence for the line at pos as a table. If the positions are long, each goes below its row.
-func (w *writer) why(pos Position, lines []Evidence, width int) {
+func (w *writer) why(pos Position, lines []Evidence) {
 	atWidth, whoWidth, whatWidth := 0, 0, 0
 	for _, e := range lines {
 		atWidth = max(atWidth, utf8.RuneCountInString(e.Pos.seenFrom(pos)))
@@ -29,14 +29,16 @@ func (w *writer) why(pos Position, lines []Evidence, width int) {
 		}
 		if atWidth <= maxPlaceWidth {
 			row := fmt.Sprintf("%s%*s  %-*s  %s", margin, atWidth, e.Pos.seenFrom(pos), whoWidth, e.who(), what)
-			w.printf("%s\n", strings.TrimRight(row, " "))
-			continue
+			if row = strings.TrimRight(row, " "); w.columns == 0 || utf8.RuneCountInString(row) <= w.columns { // only a terminal breaks a long row
+				w.printf("%s\n", row)
+				continue
+			}
 		}
 		separator := ": "
 		if e.Peer == "" && strings.HasPrefix(e.Server, "node ") { // it is the subject of the sentence
 			separator = " "
 		}
-		w.wrapped(margin, width, e.who()+separator+what)
+		w.wrapped(margin, e.who()+separator+what)
 		w.printf("%*sat %s\n", len(margin), "", e.Pos.seenFrom(pos))
 	}
 }

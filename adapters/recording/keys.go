@@ -210,7 +210,7 @@ func fits(k key, v gjson.Result) bool {
 // keysOfField has the keys that may hold each value of a finding.
 var keysOfField = [spec.NumFields][]key{
 	spec.FieldServer: {keyServer}, spec.FieldRole: {keyRole}, spec.FieldTerm: {keyTerm}, spec.FieldVote: {keyVote},
-	spec.FieldLastIndex: {keyLastIndex, keyLength}, spec.FieldLastTerm: {keyLastTerm},
+	spec.FieldLastIndex: {keyLastIndex, keyLength, keyLog}, spec.FieldLastTerm: {keyLastTerm},
 	spec.FieldCommit: {keyCommit}, spec.FieldApplied: {keyApplied}, spec.FieldConfig: {keyConfig},
 	spec.FieldSnapshotIndex: {keySnapshotIndex}, spec.FieldSnapshotTerm: {keySnapshotTerm},
 }

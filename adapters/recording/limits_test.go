@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // In these synthetic runs, "a leader 1 a 0 abc 1 1=abcd" is a state: server, role, term, vote, commit index, voters, and the terms of
@@ -88,6 +89,14 @@ func TestEndsOfBootstrappedLogs(t *testing.T) {
 
 // brokenRules checks a run. Unless it shows only the ends of its logs, States.tla checks it too.
 func brokenRules(t *testing.T, profile, run string, onlyEnds bool) (ids []string) {
+	for _, f := range findingsOf(t, profile, run, onlyEnds, !onlyEnds) {
+		t.Log(f.Message)
+		ids = append(ids, f.Rule.ID)
+	}
+	return ids
+}
+
+func findingsOf(t *testing.T, profile, run string, onlyEnds, withModule bool) []*report.Finding {
 	if profile != "" {
 		profile = strconv.Quote(profile) + ":true"
 	}
@@ -98,14 +107,10 @@ func brokenRules(t *testing.T, profile, run string, onlyEnds bool) (ids []string
 	}
 	o, err := check.NewOptions("", "", false)
 	require.NoError(t, err)
-	o.Module = !onlyEnds
+	o.Module = withModule
 	reports, err := check.All(t.Context(), []check.Source{{Name: "trace", Pipe: strings.NewReader(trace.String())}}, o)
 	require.NoError(t, err)
-	for _, f := range reports[0].Findings {
-		t.Log(f.Message)
-		ids = append(ids, f.Rule.ID)
-	}
-	return ids
+	return reports[0].Findings
 }
 
 func lineOfWords(words []string, onlyEnds bool) map[string]any {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -52,7 +54,7 @@ func (r *stateReader) compareMatchIndex() {
 	hasOtherQuorum := r.g.Conventions.Holds(conventions.CommitQuorum) || mayCountFormerVoters
 	mayHaveCopy := func(id spec.ID) bool { return !lacking.Has(id) }
 	if commits && !hasOtherQuorum && r.lacksMajority(mayHaveCopy) {
-		r.askAbout(keyMatch, fmt.Sprintf("a majority at %d or more, since this step commits that entry", r.numbers[keyCommit]))
+		r.noteMinority(keyMatch, hidden.MinorityOfCopies, fmt.Sprint("committed ", r.numbers[keyCommit]))
 	}
 }
 
@@ -75,7 +77,7 @@ func (r *stateReader) compareVotesGranted() {
 	showsWin := r.a.Kind == spec.BecomeLeader && granted.Len() > 0 // a winner may clear the set
 	granted.Add(r.a.Server)
 	if showsWin && r.lacksMajority(granted.Has) {
-		r.askAbout(keyGranted, "a majority, since this step wins the election")
+		r.noteMinority(keyGranted, hidden.MinorityOfVotes, fmt.Sprint("won term ", term))
 	}
 }
 
@@ -139,4 +141,12 @@ func (r *stateReader) lacksMajority(counts func(spec.ID) bool) bool {
 // askAbout puts the value of a key into the report, with what was expected instead.
 func (r *stateReader) askAbout(k key, want string) {
 	r.questions.WrongValue("", r.paths[k], r.text(k), want)
+}
+
+// noteMinority puts a step into the report for which the server's own tally has no majority. That points to the server, not to the trace.
+func (r *stateReader) noteMinority(k key, about, step string) {
+	r.questions.List = append(r.questions.List, adapters.Mistake{
+		Rule: adapters.UnknownValue, About: about, Word: strconv.Quote(r.paths[k]),
+		Text: fmt.Sprintf("server %s %s; its own %q is %s, which is no majority", r.g.NameOf(r.a.Server), step, r.paths[k], r.text(k)),
+	})
 }

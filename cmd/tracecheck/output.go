@@ -101,7 +101,8 @@ func (f *checkFlags) open(stdout io.Writer, endless bool) (outs outputs, err err
 			}
 			out.w = out.file.File
 		}
-		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose, AfterFindings: !endless, BeforeSummary: named || !f.quiet}
+		out.text = report.TextOptions{Color: colored(f.color, out.w), Width: reportWidth(out.w),
+			Verbose: f.verbose, AfterFindings: !endless, BeforeSummary: named || !f.quiet}
 		out.text.Asked = new(report.Asked)
 		if f.context > 0 && format == "text" {
 			out.around = &contextPrinter{n: f.context, w: out.w, text: out.text}

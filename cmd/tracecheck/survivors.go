@@ -86,7 +86,7 @@ the members hold different data.`,
 			if format == "json" {
 				err = report.SurvivorsJSON(c.OutOrStdout(), r)
 			} else {
-				err = report.Survivors(c.OutOrStdout(), r, report.TextOptions{Color: colored(paint, c.OutOrStdout())})
+				err = report.Survivors(c.OutOrStdout(), r, report.TextOptions{Color: colored(paint, c.OutOrStdout()), Width: reportWidth(c.OutOrStdout())})
 			}
 			switch {
 			case err != nil:

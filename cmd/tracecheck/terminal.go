@@ -24,6 +24,15 @@ func colored(flag string, w io.Writer) bool {
 	return terminal(w)
 }
 
+// reportWidth returns the width of a terminal, or 0 for a file or a pipe, whose text must not depend on the window.
+func reportWidth(w io.Writer) int {
+	const narrowest = 40 // the labels and a few words
+	if !terminal(w) {
+		return 0
+	}
+	return max(columnsOf(w), narrowest)
+}
+
 func terminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && isatty.IsTerminal(f.Fd())

@@ -31,7 +31,7 @@ func (f *Follower) take(s *state) *spec.Breach {
 	case disabled == "":
 		f.count(s, f.variables[e.assumed] != assumed)
 	case f.logs.mayHideChange():
-		f.giveUp(s.ref, needsEntries)
+		f.giveUp(s.ref, f.advise(needsEntries, showEntries))
 	case f.Budget != nil && f.group.Apart:
 		f.giveUp(s.ref, "it needs the states of all servers in one order")
 	case f.Budget != nil:

@@ -19,7 +19,8 @@ const (
 	// A group has room for mostUnshown entries, and each state of a leader adds to that. So a wrong index cannot fill the memory.
 	mostUnshown, unshownOfState = 1 << 18, 1 << 10
 
-	needsEntries = `it needs each entry with its term and its voters, and a leader has not shown them all; write more entries under "log"`
+	needsEntries = `it needs each entry with its term and its voters, and a leader has not shown them all`
+	showEntries  = `write more entries under "log"`
 )
 
 // mayHideChange reports whether an unshown entry may have set the voters. A refusal would then rest on a guess.

@@ -9,7 +9,7 @@ import "github.com/tracecheck/tracecheck/spec"
 func (w *Checker) mayBeKilledInstance(f *Finding) {
 	isFromHook := f.Line != nil && !w.deliveries // a test's own network knows its instances
 	if isFromHook && w.orRestart(f.Server, 0, spec.Ref(spec.Any), "restarted") != "" {
-		f.Help = sprintf("if the test has killed server %s, the old instance may still run and send requests; then let its calls fail, "+
-			"and record no line of it. Otherwise %s", w.name(f.Server), f.Help)
+		f.Help = sprintf("%s. If the test has killed server %s, the old instance may still run and send requests; then let its calls fail, "+
+			"and record no line of it", f.Help, w.name(f.Server))
 	}
 }
