@@ -76,7 +76,7 @@ func (l *lines) followSends(a *spec.Action) {
 			key, broadcast = m.Fingerprint(), toAll.Fingerprint()
 		}
 	}
-	isOwnAnswer := isAnswer && m.From == m.To // a server may count itself without any send
+	isOwnAnswer := m.Success && m.From == m.To // a server may count itself without any send
 	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording) && !isOwnAnswer
 	wouldBeKnown := kind.hasLines && !b.sent.forgot
 	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -127,6 +128,7 @@ func (d *decoder) handlesRequest(x exchange) {
 	c = d.afterStep(c, d.effectOfRequest(x, c))
 	switch x.result {
 	case spec.Holds:
+		d.testMatch(c)
 		d.agree(x, c)
 		if has(c, spec.HasVote) && c.VotedFor != s.vote { // it has not kept the vote that it has granted
 			d.record(spec.Observe, c)
@@ -140,6 +142,17 @@ func (d *decoder) handlesRequest(x exchange) {
 		d.refuses(x)
 	default:
 		d.step(spec.Observe, c)
+	}
+}
+
+// testMatch doubts an acknowledgement beyond all that its server has accepted or appended. The machine would assume that
+// a request has had its effect later, or without a line.
+func (d *decoder) testMatch(c spec.State) {
+	s := d.s
+	s.longest = max(s.longest, s.end, c.LastIndex, s.request.LogIndex+s.request.Entries)
+	showsRequests := s.request.Type != spec.NoMessage && !d.l.event.Response && !d.c.Conventions.Denies(conventions.Requests)
+	if showsRequests && d.c.isReadFromStart && d.l.has(names.Match) && d.position(names.Match) > s.longest {
+		d.raise("high match", fmt.Sprintf("%s acknowledges entry %d, and its lines bring it only %d", d.c.NameOf(s.id), d.position(names.Match), s.longest))
 	}
 }
 
