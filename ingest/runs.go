@@ -41,8 +41,7 @@ func (r *runs) timeOf(line []byte) int64 {
 	if r.Every == 0 {
 		return 0
 	}
-	stamp, _ := r.stamps.Read(line)
-	return stamp.Time
+	return r.stamps.timeOf(line)
 }
 
 // admits reports whether a quiet line with this time may stand for those since the last delivered one.

@@ -63,6 +63,21 @@ func (s *Stamps) Read(line []byte) (Stamp, bool) {
 	return s.search(line)
 }
 
+// timeOf is the time of [Stamps.Read], for the lines of a busy log. Nearly all are in the second of the line before, and need no call.
+func (s *Stamps) timeOf(line []byte) int64 {
+	const second, withFraction = 19, 28 // bytes
+	if at := s.at; s.form == datedForm && at+withFraction <= len(line) && s.seconds != 0 {
+		text := (*[withFraction]byte)(line[at:])
+		value, places := shape.FewDigits(text[second+1:])
+		isInPlace := at == 0 || line[at-1] == s.before
+		if isInPlace && sameSecond((*[second]byte)(text[:]), &s.second) && text[second] == '.' && text[second+1+places] == 'Z' {
+			return s.seconds*1e9 + value*10
+		}
+	}
+	stamp, _ := s.Read(line)
+	return stamp.Time
+}
+
 // Of returns the time of a record: that of its line, or else that of its wrapper.
 func (s *Stamps) Of(rec *Record) (Stamp, bool) {
 	stamp, ok := s.Read(rec.Data)

@@ -71,11 +71,15 @@ func TestYearOfRedis(t *testing.T) {
 
 func FuzzStamps(f *testing.F) {
 	f.Add([]byte("2026-12-01T05:17:20.503Z"), []byte(`{"ts":1796102240.503}`))
-	f.Fuzz(func(_ *testing.T, a, b []byte) {
-		var s Stamps
-		s.Read(a)
-		s.Read(b)
-		s.Read(a)
+	for _, rest := range []string{".7Z", ".1234567Z", ".123456789Z", ".Z", ",5Z", ".5+01:00", "Z"} {
+		f.Add([]byte("2026-12-01T05:17:20.503Z a line"), []byte("2026-12-01T05:17:20"+rest+" another line"))
+	}
+	f.Fuzz(func(t *testing.T, a, b []byte) {
+		var s, quick Stamps
+		for _, line := range [][]byte{a, b, a} {
+			stamp, _ := s.Read(line)
+			assert.Equal(t, stamp.Time, quick.timeOf(line))
+		}
 	})
 }
 
