@@ -41,7 +41,7 @@ func (m *Machine) checkKeepsShown(s *server, c *State) {
 		return
 	case c.CurrentTerm < was.CurrentTerm:
 		rule, lost = RestartKeepsTerm, sprintf("term %d", was.CurrentTerm)
-	case m.losesEntries(was, c):
+	case m.losesEntries(s, was, c):
 		rule, lost = RestartKeepsLog, "entry "+m.lastText(was)
 	default:
 		return
@@ -57,13 +57,16 @@ func (m *Machine) checkKeepsShown(s *server, c *State) {
 }
 
 // losesEntries reports whether the state c has a shorter log than was, although the leader of its term cannot have cut it there.
-func (m *Machine) losesEntries(was, c *State) bool {
+func (m *Machine) losesEntries(s *server, was, c *State) bool {
 	if c.Has&HasLastIndex == 0 || c.LastIndex >= was.LastIndex {
 		return false
+	}
+	old, firstLost := Tip{was.LastIndex, m.Lineage.Find(was.LastTerm)}, c.LastIndex+1
+	if e, _ := m.Lineage.At(old, firstLost); m.Lineage.Run(e.Run).Leader == s.id {
+		return false // a leader need not store its own entries before it counts them (thesis §10.2.1), and real ones show them earlier
 	}
 	if m.leaderOf(c.CurrentTerm) == Nil {
 		return !m.missing.causesOfState // otherwise its win may stand on a later line
 	}
-	old, firstLost := Tip{was.LastIndex, m.Lineage.Find(was.LastTerm)}, c.LastIndex+1
 	return m.Lineage.Same(old, m.leaderLog(c.CurrentTerm, firstLost), firstLost) == Holds
 }
