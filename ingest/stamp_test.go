@@ -78,7 +78,7 @@ func FuzzStamps(f *testing.F) {
 		var s, quick Stamps
 		for _, line := range [][]byte{a, b, a} {
 			stamp, _ := s.Read(line)
-			assert.Equal(t, stamp.Time, quick.timeOf(line))
+			require.Equal(t, stamp.Time, quick.timeOf(line))
 		}
 	})
 }
