@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"sort"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // This file collects the evidence of a breach: the earlier lines that prove it, together with the current one.
@@ -70,6 +72,9 @@ func (m *Book) Finish(b *Breach, what string) *Breach {
 		kept = append(kept, e)
 	}
 	a := m.action
+	if hidden.BasisOf(a) == hidden.ResetCommit {
+		b.Message += " (no line states this restart; it is inferred from commitIndex 0)"
+	}
 	e := Evidence{Ref: m.ref, Server: m.Name(a.Server), What: what}
 	if peer := a.peer(); peer != Nil {
 		e.Peer = m.Name(peer)

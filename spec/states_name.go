@@ -5,6 +5,9 @@ import "slices"
 // A state names no action, so this file names it by what has changed. One state may hold several actions of Raft.tla. It gets the
 // name of the one that the others follow from, or that needs a quorum.
 
+// noActionFits takes the place of a name if no action moves a variable in that direction.
+const noActionFits = "NoActionFits"
+
 // nameOf returns the name of a line's action, for reports. A state is compared with the values that the line shows from before the
 // step, or else with what the machine knew of the server.
 func (m *Machine) nameOf(a *Action) string {
@@ -35,31 +38,36 @@ func nameOfChange(was *State, a *Action) string {
 	changes := func(fields StateFields) bool { return changed&fields != 0 }
 	writes := changes(HasLastIndex|HasLastTerm) || len(a.Entries) > 0
 	isNewConfig := func(e Entry) bool { return e.Kind == Configuration && e.Index > was.LastIndex }
-	grantsOrWithdraws := changes(HasVote)
-	if changes(HasTerm) { // a new term begins without a vote
-		grantsOrWithdraws = now.VotedFor != Nil
-	}
-	switch leads := now.Role == Leader; {
+	grants := changes(HasVote|HasTerm) && now.VotedFor != Nil // a new term begins without a vote
+	fallen := changed & was.exceeds(now)
+	leads := now.Role == Leader || was.Role == Leader && !changes(HasTerm) // it may step down after its last step as leader
+	switch {
+	case fallen&HasTerm != 0:
+		return noActionFits
 	case changes(HasRole|HasTerm) && now.Role > Follower: // a pre-candidate, a candidate or a leader
 		return [...]Kind{PreCandidate: BecomePreCandidate, Candidate: Timeout, Leader: BecomeLeader}[now.Role].String()
+	case leads && fallen&(HasLastIndex|HasLastTerm|HasCommit) != 0:
+		return noActionFits
 	case changes(HasCommit) && (leads || now.Role == UnknownRole):
 		return "AdvanceCommitIndex"
 	case leads && slices.ContainsFunc(a.Entries, isNewConfig):
 		return "ChangeConfiguration"
 	case changes(HasSnapshot) && !leads && now.SnapshotIndex > min(was.LastIndex, now.CommitIndex): // it cannot have taken that one itself
 		return "InstallSnapshot"
-	case writes && leads:
+	case writes && leads && now.LastIndex > was.LastIndex:
 		return "ClientRequest"
-	case writes, changes(HasCommit):
+	case writes && !leads, changes(HasCommit):
 		return "HandleAppendEntriesRequest"
-	case grantsOrWithdraws && now.VotedFor == a.Server:
+	case grants && now.VotedFor == a.Server:
 		return "VoteForSelf"
-	case grantsOrWithdraws && !(changes(HasRole) && now.VotedFor == Nil): // unless it only drops its vote as it steps down
+	case grants:
 		return "HandleRequestVoteRequest"
 	case changes(HasTerm):
 		return "UpdateTerm"
 	case changes(HasRole):
 		return "BecomeFollower"
+	case fallen != 0, changes(HasVote | HasLastTerm): // a vote is withdrawn, or a leader has replaced its last entry
+		return noActionFits
 	case changes(HasSnapshot):
 		return "TakeSnapshot"
 	case changes(HasApplied):
@@ -84,4 +92,14 @@ func (c *State) differences(other *State) StateFields {
 		HasConfig.when(c.Config != other.Config) |
 		HasSnapshot.when(c.SnapshotIndex != other.SnapshotIndex)
 	return differ & c.Has & other.Has
+}
+
+// exceeds returns the numbers that are higher in c than in another state.
+func (c *State) exceeds(other *State) StateFields {
+	return HasTerm.when(c.CurrentTerm > other.CurrentTerm) |
+		HasLastIndex.when(c.LastIndex > other.LastIndex) |
+		HasLastTerm.when(c.LastTerm > other.LastTerm) |
+		HasCommit.when(c.CommitIndex > other.CommitIndex) |
+		HasApplied.when(c.AppliedIndex > other.AppliedIndex) |
+		HasSnapshot.when(c.SnapshotIndex > other.SnapshotIndex)
 }

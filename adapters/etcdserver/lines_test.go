@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -73,6 +74,9 @@ func TestSentences(t *testing.T) {
 			out := Adapter.New(groups).Decode(&ingest.Record{Data: []byte(front(text))}, &a)
 			require.Equal(t, adapters.Outcome{}, out, front(text))
 			want.Lifetime = spec.Continues
+			if want.Message.Type == spec.HeartbeatRequest { // etcd logs none
+				hidden.SetBasis(&want, hidden.KnownLeader)
+			}
 			require.Equal(t, want, a, front(text))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -206,6 +207,7 @@ func asks(d *decoder, m [][]byte, a *spec.Action) {
 // follows decodes "elected leader" and "changed leader" as a heartbeat, which shows the same: who leads that term.
 func follows(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server = spec.Receive, d.member(m[1])
+	hidden.SetBasis(a, hidden.KnownLeader)
 	a.Message = spec.Message{Type: spec.HeartbeatRequest, From: d.member(m[2]), To: a.Server, Term: number(m[3]), Has: spec.MsgTerm}
 }
 
@@ -217,6 +219,7 @@ func hearsHigher(d *decoder, m [][]byte, a *spec.Action) {
 	switch string(m[3]) {
 	case "MsgApp", "MsgHeartbeat", "MsgSnap":
 		a.Kind = spec.Receive
+		hidden.SetBasis(a, hidden.KnownLeader)
 		a.Message = spec.Message{Type: spec.HeartbeatRequest, From: d.member(m[4]), To: a.Server, Term: number(m[5]), Has: spec.MsgTerm}
 	}
 }

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -120,6 +121,7 @@ func (d *decoder) keepLeadership(hasFollowed bool) {
 	if d.shared().acting.Has(named.id) && named.led == 0 && named.stood != s.term {
 		d.doubtKey(names.Leader)
 		d.add(spec.Receive).Message = spec.Message{Type: spec.HeartbeatRequest, Has: spec.MsgTerm, From: named.id, To: s.id, Term: s.term}
+		hidden.SetBasis(d.last, hidden.KnownLeader)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -312,8 +313,12 @@ func (d *decoder) observeState(c spec.State) {
 	forgotCommit := has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
 	d.c.OfStates = true
 	if d.s.restartsNext || forgotCommit && c.Role == spec.Follower {
-		d.c.GuessedRestart = d.c.GuessedRestart || !d.s.restartsNext
+		isGuess := !d.s.restartsNext
 		d.restart(c)
+		if isGuess {
+			d.c.GuessedRestart = true
+			hidden.SetBasis(d.last, hidden.ResetCommit)
+		}
 		return
 	}
 	if !l.has(names.Vote) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -96,7 +97,9 @@ func (t *translation) changes() { t.add(t.row.kind, t.state()) }
 // observes is [translation.changes] for a line that may also say who leads the server's term. The server has heard from that one.
 func (t *translation) observes() {
 	if leader := t.id(leaderID); leader != spec.Nil && leader != t.self && t.number[currentTerm] > 0 {
-		t.add(spec.Receive, spec.State{}).Message = spec.Message{
+		heard := t.add(spec.Receive, spec.State{})
+		hidden.SetBasis(heard, hidden.KnownLeader)
+		heard.Message = spec.Message{
 			Type: spec.HeartbeatRequest, Has: spec.MsgTerm, From: leader, To: t.self, Term: t.number[currentTerm],
 		}
 	}
