@@ -154,6 +154,9 @@ func flagError(c *cobra.Command, err error) error {
 		return exit{2, fmt.Errorf(`%w (did you mean "--follow"?)`, err)}
 	}
 	if format := unknown.GetSpecifiedName(); slices.Contains(formats, format) && c.Flags().Lookup("output") != nil {
+		if c.Name() == "replay" { // its standard output has the steps
+			format += "=FILE"
+		}
 		return exit{2, fmt.Errorf(`%w (did you mean "-o %s"?)`, err, format)}
 	}
 	name := cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()) // HashiCorp's tools take one dash

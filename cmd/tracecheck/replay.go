@@ -30,6 +30,7 @@ inputs, flags, summary and exit status. See tracecheck help report.`,
 				f.max = 0
 			}
 			f.steps = steps.New(c.OutOrStdout())
+			f.steps.Color = colored(f.color, c.OutOrStdout())
 			defer f.steps.Close()
 			return f.run(c, args)
 		},

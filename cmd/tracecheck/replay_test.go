@@ -103,7 +103,7 @@ func TestReplayStreams(t *testing.T) {
 	for range 4 {
 		require.True(t, rows.Scan())
 	}
-	assert.Equal(t, "5  AdvanceCommitIndex(a)  commitIndex 0 → 1", rows.Text(), "while the pipe is open")
+	assert.Equal(t, "5     AdvanceCommitIndex(a)           commitIndex 0 → 1", rows.Text(), "while the pipe is open")
 	input.Close()
 	assert.False(t, rows.Scan(), "no row is printed twice")
 }

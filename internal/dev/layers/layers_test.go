@@ -51,7 +51,7 @@ var may = map[string][]string{
 	"envelope":    {},                                                               // adapters/internal/envelope
 	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // adapters/internal/rows
 	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // adapters/internal/draft
-	"adapters/*":  {"header", "envelope", "rows", "draft", "fragment", "dumps", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
+	"adapters/*":  {"calltext", "header", "envelope", "rows", "draft", "fragment", "dumps", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},                 // internal/asked
 	"jepsen":      {},                 // internal/jepsen
 	"dumps":       {"ingest", "spec"}, // internal/dumps
@@ -59,6 +59,7 @@ var may = map[string][]string{
 	"skipped":     {},                 // internal/skipped
 	"oldnames":    {},
 	"census":      {}, // internal/census
+	"calltext":    {"spec"},
 	"stall":       {"spec"},
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
@@ -93,7 +94,7 @@ var may = map[string][]string{
 		"health", "advice", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
-	"cmd/steps":   {"check", "report", "adapters/*", "spec"},
+	"cmd/steps":   {"check", "report", "calltext", "spec"},
 	"cmd/power":   {},
 	"cmd/child":   {"cmd/power"},
 	"cmd/script":  {"cmd/power"},

@@ -1,122 +1,126 @@
 package steps
 
 import (
-	"fmt"
-	"strings"
-
-	"github.com/tracecheck/tracecheck/adapters/rpc"
-	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// describer makes the rows of one pass. It compares what the lines show, so that a reader can find each value in them.
-type describer struct{ servers map[serverKey]*shown }
+// step is what one line says about one server. It has ids in place of names, since a later line may bring those.
+type step struct {
+	Pos      report.Position
+	Group    uint32
+	Server   spec.ID
+	Breaches []breach
+
+	Action string // "AdvanceCommitIndex"
+	Title  string // the action with its arguments, if its machine has written that
+	Text   string // what the step is about, as far as that needs no name of Raft's servers
+
+	Raft  *raftStep // nil for other protocols
+	InLog logPlace  // zero unless it is read from Kafka's metadata log
+	Minor bool      // it is printed only with a finding
+
+	IsWholeFile bool // it is about a file as a whole, so it needs no place
+}
+
+// describer makes the steps of one pass. It asks the machines for their values, before an action and after it.
+type describer struct {
+	place func(spec.Ref) report.Position
+	take  func(step)
+
+	groups map[uint32]*spec.Group
+	books  map[uint32]*spec.Book
+	shown  map[serverKey]spec.StateFields // the variables on the last line of each server
+
+	snapshots map[spec.ID]logPlace // where the last one of each replica of Kafka ends
+
+	line    raftLine // the actions of the current line so far
+	replica replica  // before the current action
+}
 
 type serverKey struct {
 	group uint32
 	id    spec.ID
 }
 
-// shown has the last value that a line has shown of each variable of a server, in its memory and on its disk.
-type shown struct {
-	memory, disk spec.State
-	kafka        replica
+func newDescriber(place func(spec.Ref) report.Position) *describer {
+	return &describer{
+		place: place, groups: map[uint32]*spec.Group{}, books: map[uint32]*spec.Book{},
+		shown: map[serverKey]spec.StateFields{}, snapshots: map[spec.ID]logPlace{},
+	}
 }
 
-// describe returns the row of a step that has just been replayed into a book.
-func (d describer) describe(a *spec.Action, book *spec.Book) (r row) {
-	g, key := book.Group, serverKey{a.Group, a.Server}
-	if d.servers[key] == nil {
-		d.servers[key] = &shown{kafka: replica{}}
-	}
-	for _, b := range book.Breaches {
-		r.Breaches = append(r.Breaches, breach{b.Rule.ID, b.Group, b.Server})
-	}
+func (d *describer) stepAt(a *spec.Action) step {
+	return step{Pos: d.place(a.Ref), Group: a.Group, Server: a.Server}
+}
+
+// before takes an action that is about to be replayed.
+func (d *describer) before(a *spec.Action, g *spec.Group, _ int64) {
+	d.groups[a.Group] = g
 	switch own := a.Own.(type) {
-	case nil:
-		r.Action, r.Change = d.servers[key].follow(a, book)
+	case *spec.Call:
+		d.takeCall(a, own, g)
 	case *kraft.Action:
-		r.Action, r.Change = book.StepName(a), d.servers[key].kafka.follow(own, g, a.Server)
+		d.replica = replicaOf(d.books[a.Group], a.Server, own)
 	default:
-		r.Action = book.StepName(a)
-	}
-	for _, id := range []spec.ID{a.Server, a.Message.From, a.Message.To} {
-		if name, label := g.NameOf(id), g.Label(id); !strings.Contains(label, name) {
-			r.Action = strings.NewReplacer("("+name, "("+label, "→ "+name, "→ "+label, "← "+name, "← "+label).Replace(r.Action)
+		if len(d.line.actions) == 0 {
+			d.line.was = serverOf(d.books[a.Group], a.Server)
 		}
+	}
+}
+
+// after takes an action that has just been replayed into a book.
+func (d *describer) after(a *spec.Action, book *spec.Book) {
+	d.books[a.Group], d.groups[a.Group] = book, book.Group
+	if _, isCall := a.Own.(*spec.Call); isCall {
+		return
+	}
+	var breaches []breach
+	for _, b := range book.Breaches {
+		breaches = append(breaches, breach{b.Rule.ID, b.Group, b.Server})
+	}
+	if _, isRaft := book.Protocol.(*spec.Machine); isRaft {
+		d.line.actions, d.line.breaches = append(d.line.actions, *a), append(d.line.breaches, breaches...)
+		if a.Then == nil || a.Then.Server != a.Server {
+			d.endLine()
+		}
+		return
+	}
+	s := d.stepAt(a)
+	s.Title, s.Breaches = book.StepName(a), breaches
+	if own, isKafka := a.Own.(*kraft.Action); isKafka {
+		kafkaAction{own, book, d.replica, replicaOf(book, a.Server, own), d.snapshots}.describe(&s)
+	}
+	d.take(s)
+}
+
+// endLine makes one step of the actions that have waited for the rest of their line.
+func (d *describer) endLine() {
+	l := &d.line
+	if len(l.actions) == 0 {
+		return
+	}
+	s := d.stepAt(&l.actions[0])
+	key := serverKey{s.Group, s.Server}
+	l.was.Certain |= d.shown[key]
+	d.shown[key] = l.shows()
+	l.describe(&s, d.books[s.Group])
+	d.line = raftLine{actions: l.actions[:0]}
+	d.take(s)
+}
+
+// row writes a step with the names that are known by now.
+func (d *describer) row(s step) row {
+	g := d.groups[s.Group]
+	r := row{step: s, group: g}
+	switch {
+	case s.Raft != nil:
+		r.Title, r.Text = s.Action+s.Raft.arguments(g, s.Server), s.Raft.text(g, s.Text)
+	case s.InLog.Kind >= batch:
+		r.Title = s.Action + "(" + s.InLog.writer(d.books[s.Group]) + ")"
+	case s.Action != "":
+		r.Title = s.Action + "(" + g.Label(s.Server) + ")"
 	}
 	return r
-}
-
-// follow takes a step of Raft, and returns its name and what it has changed.
-func (s *shown) follow(a *spec.Action, book *spec.Book) (name, change string) {
-	g, was := book.Group, *s
-	update(&s.memory, &a.Before)
-	update(&s.memory, &a.After)
-	if a.Stored != nil {
-		update(&s.disk, a.Stored)
-	}
-	step := *a
-	step.Before, step.After = was.memory, s.memory
-	if a.After.Has&spec.HasVote == 0 { // that of an earlier term says nothing about this step
-		step.After.VotedFor, step.After.Has = spec.Nil, step.After.Has&^spec.HasVote
-	}
-	if s.disk == was.disk {
-		step.Stored = nil
-	}
-	parts := append(subject(a, g), changes("", &was.memory, &s.memory, g)...)
-	parts = append(parts, changes("stored ", &was.disk, &s.disk, g)...)
-	return book.StepName(&step), strings.Join(parts, ", ")
-}
-
-// subject returns what a step is about, if no variable shows that: a message, or a place in the log.
-func subject(a *spec.Action, g *spec.Group) []string {
-	switch last := len(a.Entries) - 1; {
-	case a.Message.Type != spec.NoMessage:
-		if fields := fieldsOf(g, &spec.Call{Request: a.Message}, &a.Message); fields != "" {
-			return []string{fields}
-		}
-	case last >= 0 && a.After.Has&spec.HasLastIndex == 0 && a.Entries[last].Index != 0:
-		return []string{"entry " + position(g, a.Entries[last].Index, a.Entries[last].Term)}
-	case a.Index != 0 && a.Kind != spec.AdvanceCommitIndex:
-		return []string{"entry " + position(g, a.Index, a.Term)}
-	}
-	return nil
-}
-
-// describeCall returns the row of a call, or of a line that a test adds to those. It reports false for any other line.
-func describeCall(a *spec.Action, g *spec.Group) (r row, isStep bool) {
-	call, isCall := a.Own.(*spec.Call)
-	server := g.NameOf(a.Server)
-	switch {
-	case !isCall, a.Server == spec.Nil:
-		return r, false
-	case call.Restart && g.OfStates: // the state after it is the step
-		return r, false
-	case call.Applies:
-		return row{Action: "Apply(" + server + ")", Change: fmt.Sprint("entry ", a.Index)}, true
-	case call.Configures:
-		return row{Action: "ApplyConfiguration(" + server + ")", Change: "config " + configText(g, a.After.Config)}, true
-	case a.Kind == spec.Send:
-		m := &a.Message
-		return row{Action: fmt.Sprintf("%s(%s → %s, term %d)", a.Name(), server, g.NameOf(m.To), m.Term), Change: fieldsOf(g, call, m)}, true
-	}
-	name, rest, _ := strings.Cut(rpc.Describe(g, call), " ")
-	return row{Action: name + "(" + server + ")", Change: rest}, true
-}
-
-// fieldsOf returns what a call says beyond the type, the ends and the term of its first message.
-func fieldsOf(g *spec.Group, call *spec.Call, first *spec.Message) string {
-	_, text, _ := strings.Cut(rpc.Describe(g, call), "→ "+g.NameOf(first.To))
-	return strings.TrimLeft(strings.TrimPrefix(text, fmt.Sprint(" term=", first.Term)), "; ")
-}
-
-// position writes index@term, or only the index if the term is unknown.
-func position(g *spec.Group, index, term uint64) string {
-	text := fmt.Sprint(conventions.Written(g.Conventions, index))
-	if index == 0 || term == 0 {
-		return text
-	}
-	return fmt.Sprint(text, "@", term)
 }

@@ -3,116 +3,148 @@ package steps
 import (
 	"fmt"
 	"iter"
+	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"github.com/fatih/color"
+
+	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// row is one step.
+// row is a step whose Title and Text are written.
 type row struct {
-	Pos           report.Position
-	Group, Server string
-	Action        string // "AdvanceCommitIndex(a)"
-	Change        string // "commitIndex 0 → 1"
-	Breaches      []breach
+	step
+	group   *spec.Group
+	marks   []mark
+	holders spec.Set // the replicas that have its record
 }
 
-// breach is a rule to which the machine has objected at a step. Only a finding makes that a mark.
-type breach struct {
-	Rule   string
-	Group  uint32
-	Server spec.ID
+// table prints the rows of one pass in columns. It sees a limited number of rows ahead, so a column may widen later.
+type table struct {
+	view   *View
+	report *report.Report
+	log    *oneLog
+	names  map[string]string // the short names of the sources; nil while more may come
+	widths [3]int            // of the place, the group and the action
 }
 
-// marks gives each finding to the row of its line.
-type marks struct {
-	waiting map[report.Position][]*report.Finding
-	repeats map[breach]*report.Finding // the findings so far that stand for later ones too
-}
+// widest keeps one long cell from widening all rows.
+const widest = 72
 
-func newMarks(findings []*report.Finding) marks {
-	m := marks{map[report.Position][]*report.Finding{}, map[breach]*report.Finding{}}
-	for _, f := range findings {
-		m.waiting[f.Pos] = append(m.waiting[f.Pos], f)
-	}
-	return m
-}
+func (v *View) newTable(r *report.Report) *table { return &table{view: v, report: r, log: newOneLog()} }
 
-// of returns the marks of a row. Of the steps of one line, a finding goes to that which breaks its rule, or else to the last.
-func (m marks) of(r row, endsLine bool) (all []string) {
-	unmarked := slices.Clone(r.Breaches)
-	isMarked := func(f *report.Finding) bool {
-		own := breach{f.Rule.ID, f.Group, f.Server}
-		if !endsLine && !slices.Contains(r.Breaches, own) {
-			return false
-		}
-		all, unmarked = append(all, markOf(f)), slices.DeleteFunc(unmarked, func(b breach) bool { return b == own })
-		if f.Folded > 0 {
-			m.repeats[own] = f
-		}
-		return true
-	}
-	if here := m.waiting[r.Pos]; here != nil {
-		m.waiting[r.Pos] = slices.DeleteFunc(here, isMarked)
-	}
-	for _, b := range slices.Compact(unmarked) {
-		if f := m.repeats[b]; f != nil {
-			all = append(all, "again "+f.Rule.ID+" "+f.Rule.Name)
-		}
-	}
-	return all
-}
-
-// markOf returns the words with which the text of a finding begins.
-func markOf(f *report.Finding) string {
-	class := "violation"
-	switch {
-	case f.Rule.Quality():
-		class = "trace"
-	case f.Rule.Alarm():
-		class = "alarm"
-	case f.Open:
-		class = "inconclusive"
-	}
-	return class + " " + f.Rule.ID + " " + f.Rule.Name
-}
-
-// printAll prints rows with their marks, and then the findings about other lines.
-func (v *View) printAll(r *report.Report, rows iter.Seq[row], findings []*report.Finding) error {
+// addAll takes rows with their marks, and then the findings about other lines.
+func (t *table) addAll(rows iter.Seq[row], findings []*report.Finding) {
 	m := newMarks(findings)
 	var previous *row
 	for next := range rows {
 		if previous != nil {
-			v.print(r, *previous, m.of(*previous, next.Pos != previous.Pos))
+			t.add(previous, m.of(previous, next.Pos != previous.Pos))
 		}
 		previous = &next
 	}
 	if previous != nil {
-		v.print(r, *previous, m.of(*previous, true))
+		t.add(previous, m.of(previous, true))
 	}
 	for _, f := range findings {
 		if slices.Contains(m.waiting[f.Pos], f) {
-			v.print(r, row{Pos: f.Pos, Action: f.Step}, []string{markOf(f)})
+			t.add(&row{step: step{Pos: f.Pos, Title: f.Step}, group: &spec.Group{}}, []mark{markOf(f)})
 		}
 	}
-	return v.out.Flush()
 }
 
-func (v *View) print(r *report.Report, step row, marks []string) {
-	if r.Trace != v.trace && (v.Headings || v.trace != "") {
-		report.Fprintf(v.out, "== %s\n", r.Trace)
+func (t *table) add(r *row, marks []mark) {
+	if r.marks = marks; r.Minor && marks == nil {
+		return
 	}
-	v.trace = r.Trace
-	place := strings.TrimPrefix(step.Pos.String(), r.Folder)
-	if step.Pos.Source == r.Trace {
-		place = fmt.Sprint(step.Pos.Line)
+	t.log.add(r)
+	t.write(t.log.overflow())
+}
+
+// print writes the rows that are ready into the view's buffer.
+func (t *table) print(hasEnded bool) { t.write(t.log.flush(hasEnded)) }
+
+func (t *table) write(rows []*row) {
+	cells := lists.Map(rows, t.measure)
+	for i, r := range rows {
+		t.view.head(t.report.Trace)
+		for column, width := range t.widths {
+			cells[i][column] = fmt.Sprintf("%-*s", width, cells[i][column])
+		}
+		marks := when(r.marks != nil, "✗ ", strings.Join(lists.Map(r.marks, t.view.paint), ", "))
+		text := join("  ", append(cells[i], report.Plain(r.Text), marks)...)
+		report.Fprintf(t.view.out, "%s\n", report.Raw(strings.TrimRight(text, " ")))
 	}
-	columns := []string{place, step.Group, step.Action, step.Change}
-	if marks != nil {
-		columns = append(columns, "✗ "+strings.Join(marks, ", "))
+}
+
+// measure returns the aligned cells of a row, escaped, and widens their columns.
+func (t *table) measure(r *row) []string {
+	cells := lists.Map([]string{t.place(r), r.group.Name, r.Title}, report.Plain)
+	for column, cell := range cells {
+		t.widths[column] = max(t.widths[column], min(utf8.RuneCountInString(cell), widest))
 	}
-	columns = slices.DeleteFunc(columns, func(text string) bool { return text == "" })
-	report.Fprintf(v.out, "%s\n", strings.Join(columns, "  "))
+	return cells
+}
+
+// place is only a number if the trace is one file, or if the row is of the log that Kafka's disks share.
+func (t *table) place(r *row) string {
+	at, isOfDisk := r.Pos, len(t.log.begins) > 0 && r.Pos.Unit != ""
+	switch name, isShortened := t.names[at.Source]; {
+	case r.IsWholeFile && r.marks == nil:
+		return "-"
+	case at.Source == t.report.Trace, isOfDisk && r.Server != spec.Nil:
+		return fmt.Sprint(at.Line)
+	case isShortened:
+		at.Source = name
+	default:
+		at.Source = strings.TrimPrefix(at.Source, t.report.Folder)
+	}
+	return at.String()
+}
+
+// shortNames leaves out of each path the folders that all have at the same depth.
+func shortNames(paths []string) map[string]string {
+	all := lists.Map(paths, func(path string) []string { return strings.Split(filepath.ToSlash(path), "/") })
+	names := map[string]string{}
+	for i, parts := range all {
+		for depth, part := range parts {
+			differs := func(other []string) bool { return depth >= len(other)-1 || other[depth] != part }
+			names[paths[i]] = join("/", names[paths[i]], when(slices.ContainsFunc(all, differs), part))
+		}
+	}
+	return names
+}
+
+// head names a trace before its first row.
+func (v *View) head(trace string) {
+	if trace != v.trace && (v.Headings || v.trace != "") {
+		report.Fprintf(v.out, "== %s\n", trace)
+	}
+	v.trace = trace
+}
+
+func (v *View) paint(m mark) string {
+	if !v.Color {
+		return report.Plain(m.text)
+	}
+	pen := color.New(m.shade, color.Bold)
+	pen.EnableColor()
+	return pen.Sprint(report.Plain(m.text))
+}
+
+// join joins the parts that are not empty.
+func join(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
+}
+
+// when writes its parts if they apply, and is empty otherwise.
+func when(applies bool, parts ...any) string {
+	if !applies {
+		return ""
+	}
+	return fmt.Sprint(parts...)
 }

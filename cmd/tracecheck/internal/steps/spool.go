@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// spool keeps the rows of finished inputs in a temporary file, so that they need no memory.
+// spool keeps the steps of finished inputs in a temporary file, so that they need no memory.
 type spool struct {
 	file   *os.File // nil before the first pass
 	out    *bufio.Writer
@@ -19,26 +19,26 @@ type spool struct {
 	err    error // the first
 }
 
-// extent is where the rows of a pass are.
+// extent is where the steps of a pass are.
 type extent struct {
 	offset int64
-	rows   int
+	steps  int
 }
 
-// begin returns the function that takes the rows of the next pass.
-func (s *spool) begin(r *report.Report) func(row) {
+// begin returns the function that takes the steps of the next pass.
+func (s *spool) begin(r *report.Report) func(step) {
 	if s.file == nil {
 		if s.file, s.err = os.CreateTemp("", "tracecheck"); s.err != nil {
-			return func(row) {}
+			return func(step) {}
 		}
 		os.Remove(s.file.Name()) // a broken pipe ends the process at once; Windows refuses this, so remove tries again
 		s.out, s.passes = bufio.NewWriterSize(s.file, 1<<16), map[*report.Report]*extent{}
 	}
 	pass, encoder := &extent{offset: s.size()}, gob.NewEncoder(s.out)
 	s.passes[r] = pass
-	return func(step row) {
-		pass.rows++
-		s.err = cmp.Or(s.err, encoder.Encode(&step))
+	return func(next step) {
+		pass.steps++
+		s.err = cmp.Or(s.err, encoder.Encode(&next))
 	}
 }
 
@@ -52,18 +52,18 @@ func (s *spool) size() int64 {
 
 func (s *spool) forget(r *report.Report) { delete(s.passes, r) }
 
-// rowsOf yields the rows of the pass that has made a report, once.
-func (s *spool) rowsOf(r *report.Report) iter.Seq[row] {
-	return func(yield func(row) bool) {
+// stepsOf yields the steps of the pass that has made a report, once.
+func (s *spool) stepsOf(r *report.Report) iter.Seq[step] {
+	return func(yield func(step) bool) {
 		pass := s.passes[r]
 		if pass == nil {
 			return
 		}
 		s.forget(r)
 		decoder := gob.NewDecoder(io.NewSectionReader(s.file, pass.offset, s.size()-pass.offset))
-		for range pass.rows {
-			var step row
-			if s.err = cmp.Or(s.err, decoder.Decode(&step)); s.err != nil || !yield(step) {
+		for range pass.steps {
+			var next step
+			if s.err = cmp.Or(s.err, decoder.Decode(&next)); s.err != nil || !yield(next) {
 				return
 			}
 		}

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -68,22 +69,53 @@ func update(known, claims *spec.State) {
 	}
 }
 
-// changes lists the variables that differ, and those that are shown for the first time.
-func changes(prefix string, was, now *spec.State, g *spec.Group) (all []string) {
-	if *was == *now {
-		return nil
-	}
+// only returns a state without the other variables.
+func only(c spec.State, fields spec.StateFields) (kept spec.State) {
+	c.Has &= fields | spec.HasLastTerm
+	update(&kept, &c)
+	return kept
+}
+
+// change has a machine's values around a step. Before and After have only those that are certain.
+type change struct {
+	Known         spec.State // the latest before the step, which may have changed without a line
+	Before, After spec.State
+}
+
+// text lists the variables that the step has changed, and those whose values are news.
+func (c *change) text(prefix string, g *spec.Group) string {
+	var all []string
+	var of spec.State // one for all values, since it escapes to the heap
 	for _, v := range variables {
-		next := *was
-		switch v.copy(&next, now); {
-		case now.Has&v.field == 0:
-		case was.Has&v.field == 0:
-			all = append(all, prefix+v.name+" "+v.text(now, g))
-		case next != *was && v.text(was, g) != v.text(now, g):
-			all = append(all, prefix+v.name+" "+v.text(was, g)+" → "+v.text(now, g))
+		keeps := func(was *spec.State) bool {
+			of = *was
+			v.copy(&of, &c.After)
+			return was.Has&v.field != 0 && of == *was
 		}
+		if c.After.Has&v.field == 0 || keeps(&c.Known) && keeps(&c.Before) { // that saves writing most values
+			continue
+		}
+		value := func(state spec.State) string {
+			of = state
+			if of.LastIndex == c.After.LastIndex && min(of.LastTerm, c.After.LastTerm) == 0 { // to learn a term changes no log
+				of.LastTerm = c.After.LastTerm
+			}
+			return when(of.Has&v.field != 0, v.text(&of, g))
+		}
+		all = append(all, difference(prefix+v.name, value(c.Known), value(c.Before), value(c.After)))
 	}
-	return all
+	return join(", ", all...)
+}
+
+// difference writes one variable of a [change]. An unknown value is empty.
+func difference(name, known, before, after string) string {
+	switch {
+	case after == "":
+		return ""
+	case before != "" && before != after:
+		return name + " " + before + " → " + after
+	}
+	return when(known != after, name, " ", after)
 }
 
 func configText(g *spec.Group, id spec.ConfigID) string {
@@ -103,6 +135,6 @@ func configText(g *spec.Group, id spec.ConfigID) string {
 
 func setText(g *spec.Group, s spec.Set) string {
 	names := lists.Map(s.Members(), g.Label)
-	slices.Sort(names)
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }) // 3 before 10
 	return "{" + strings.Join(names, " ") + "}"
 }
