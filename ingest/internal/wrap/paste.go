@@ -110,7 +110,7 @@ func (f *Folding) beginnings(head [][]byte) []start {
 	ofLogLines, afterRoom := map[start]int{}, map[start]int{}
 	for i, row := range head {
 		s := startOf(row)
-		if shape.LogLine(row) || f.beginsRecord(row) {
+		if shape.LogLine(row) && !hasHeader(row) || f.beginsRecord(row) { // the lines below our header need not begin like it
 			if ofLogLines[s]++; ofLogLines[s] > ofLogLines[usual] {
 				usual = s
 			}

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
 )
 
@@ -20,8 +22,8 @@ var (
 			return nil
 		}
 		label := labelBeforeObject(head[at])
-		sharesLabel := func(line []byte) bool { return !hasHeader(line) && labelBeforeObject(line) == label }
-		if label == "" || slices.ContainsFunc(head, sharesLabel) {
+		sharesLabel := func(line []byte) bool { return hasRecord(line) && labelBeforeObject(line) == label }
+		if slices.ContainsFunc(head, sharesLabel) || hasUnknownOrder(head[at+1:], f) {
 			return nil
 		}
 		return detectRunner(head, f)
@@ -32,6 +34,30 @@ var (
 )
 
 func hasHeader(line []byte) bool { return bytes.Contains(line, []byte(`"tracecheck":`)) }
+
+func hasRecord(line []byte) bool { return bytes.Contains(line, []byte(`{"`)) && !hasHeader(line) }
+
+// hasUnknownOrder reports whether a tool has joined the lines of several processes, and they have no times. It may print one process
+// after the other, so that a win would seem to come before its votes.
+func hasUnknownOrder(head [][]byte, f export.Fields) bool {
+	hasTime := func(line []byte) bool { return bytes.Contains(line, []byte(`"time":`)) }
+	hasJoined := func(tool *kind) bool { return tool.detect(head, f) != nil }
+	tools := []*kind{&compose, &kubectl, &grep, &syslog, &syslog5424}
+	return !slices.ContainsFunc(head, hasTime) && (slices.ContainsFunc(tools, hasJoined) || standsInBlocks(head))
+}
+
+// standsInBlocks reports whether the states of each server stand together, behind different labels.
+func standsInBlocks(head [][]byte) bool {
+	var servers, labels []string
+	for _, line := range head {
+		if server := gjson.GetBytes(line[objectStart(line):], "server"); server.Exists() {
+			servers, labels = append(servers, server.Raw), append(labels, labelBeforeObject(line))
+		}
+	}
+	blocks := slices.Compact(servers)
+	distinct := len(slices.Compact(slices.Sorted(slices.Values(blocks))))
+	return distinct > 1 && len(blocks) == distinct && len(slices.Compact(labels)) == distinct
+}
 
 func labelBeforeObject(line []byte) string { return string(labelBehind(line[:objectStart(line)])) }
 
