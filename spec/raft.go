@@ -156,7 +156,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 	s.logs.allowAppendsIn(s.knownTerm()) // its first entry may belong to this step
 }
 
-// appendEntries sends a leader's request: any number of entries, a heartbeat or a snapshot.
+// appendEntries sends a leader's request: any number of entries, a heartbeat or a snapshot. It does not demand i ≠ j.
 func (m *Machine) appendEntries(s *server, msg *Message) {
 	// V11: state[i] = Leader
 	m.inferWin(s)
@@ -178,7 +178,7 @@ func (m *Machine) appendEntries(s *server, msg *Message) {
 }
 
 // handleAppendEntriesRequest receives a leader's request. s may handle it now, later or never, so the effects only add to its possible
-// states. The rules apply when a later line shows a state that is not among them.
+// states. The rules apply when a later line shows a state that is not among them. The reply is a step of its own, in [Machine.otherStep].
 func (m *Machine) handleAppendEntriesRequest(s *server, msg *Message) {
 	m.noteLeader(msg.From, msg.Term)
 	if msg.Type == InstallSnapshotRequest {

@@ -91,7 +91,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 	case term == s.tally.answersTerm:
 		return &s.tally.answers
 	}
-	// A future term goes into s.laterAnswers, so that it does not overwrite the answers of the current one.
+	// A future term goes into s.tally.later, so that it does not overwrite the answers of the current one.
 	a := &s.tally.later
 	if s.tally.answersTerm < s.term.Lo.N || s.tally.answersTerm == 0 { // the old answers are no longer needed
 		a = &s.tally.answers

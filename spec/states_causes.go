@@ -39,9 +39,9 @@ func (m *Machine) hasNotCampaigned(s *server, term uint64) bool {
 // also have changed the log of s, before or after the vote. So the vote is wrong only if both logs are ahead of the candidate's.
 func (m *Machine) replayVoteByShownLog(s *server, c *State) {
 	isNewVote := c.CurrentTerm > s.term.Lo.N || s.vote.is(Nil)
-	isReadFromDisk := m.by.kind() == Restart
+	isOfEarlierTerm := m.by.kind() == Restart && c.CurrentTerm < s.term.Lo.N // any other new vote is the step that the crash has hidden
 	// A vote for the term's leader decides nothing, and some programs note their leader in that way.
-	if !isNewVote || isReadFromDisk || slices.Contains([]ID{Nil, s.id, m.leaderOf(c.CurrentTerm)}, c.VotedFor) {
+	if !isNewVote || isOfEarlierTerm || slices.Contains([]ID{Nil, s.id, m.leaderOf(c.CurrentTerm)}, c.VotedFor) {
 		return
 	}
 	logAfter := offered{lastIndex: c.LastIndex, lastTerm: c.lastTerm()}

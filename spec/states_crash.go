@@ -41,7 +41,7 @@ func (m *Machine) checkKeepsShown(s *server, c *State) {
 		return
 	case c.CurrentTerm < was.CurrentTerm:
 		rule, lost = RestartKeepsTerm, sprintf("term %d", was.CurrentTerm)
-	case m.losesEntries(s, was, c):
+	case m.losesEntries(s, was, c), m.losesEntryOfItsLeader(s, was, c):
 		rule, lost = RestartKeepsLog, "entry "+m.lastText(was)
 	default:
 		return
@@ -69,4 +69,10 @@ func (m *Machine) losesEntries(s *server, was, c *State) bool {
 		return !m.missing.causesOfState // otherwise its win may stand on a later line
 	}
 	return m.Lineage.Same(old, m.leaderLog(c.CurrentTerm, firstLost), firstLost) == Holds
+}
+
+// losesEntryOfItsLeader reports whether follower s had an entry of its term, and c ends in an older one. Only a later leader can cause that.
+func (m *Machine) losesEntryOfItsLeader(s *server, was, c *State) bool {
+	hadEntry := was.lastTerm() == c.CurrentTerm && m.leaderOf(c.CurrentTerm) != s.id
+	return hadEntry && c.lastTerm() != 0 && c.lastTerm() < c.CurrentTerm
 }
