@@ -36,6 +36,7 @@ func useOf(name string) use {
 	switch {
 	case slices.Contains(namesOfCommand, names.Simple(name)):
 		return ofCommand
+	case len(words) > 1 && slices.Contains(namesOfCommand, words[len(words)-1]): // "storedValue" is a value, but "valueStored" a flag
 	case slices.ContainsFunc(words, isOfServer), slices.Index(words, "at") > 0:
 		return ofServer
 	}
@@ -54,7 +55,7 @@ type fields struct {
 func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
 	hash := plain.HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
 	switch {
-	case hash == 0, o.use == ofServer:
+	case hash == 0, o.use == ofServer && !isText(o.value):
 	case o.use == ofCommand, !hasCommand:
 		f.ofAll += hash
 	case !o.value.IsBool():
@@ -63,14 +64,29 @@ func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
 	return hash
 }
 
+// isText reports whether a value is a string that is neither a time nor a count, as that of "createdBy" is.
+func isText(v gjson.Result) bool {
+	return v.Type == gjson.String && strings.IndexAny(v.Str, "0123456789") != 0 && !strings.Contains(v.Str, ":")
+}
+
 // addVariants finds the keys that may say all by their names, as in {"id":1,"lock":{}}. No hash has them, since an empty field
 // counts as absent.
-func (f *fields) addVariants(v gjson.Result) {
-	for name, inner := range v.ForEach {
-		if inner.Raw == "{}" {
-			f.variants = append(f.variants, adapters.Hash(name.Str))
-		} else if inner.Type == gjson.JSON {
-			f.addVariants(inner)
+func (f *fields) addVariants(p *entryPlan) {
+	f.addEmptyObjects("command", p.command)
+	f.addEmptyObjects("value", p.value)
+	for _, o := range p.others {
+		if o.use != ofServer || o.value.Raw == "{}" { // Go writes a set as {"acks":{"b":{}}}
+			f.addEmptyObjects(o.name, o.value)
+		}
+	}
+}
+
+func (f *fields) addEmptyObjects(name string, v gjson.Result) {
+	if v.Raw == "{}" {
+		f.variants = append(f.variants, adapters.Hash(name))
+	} else if v.Type == gjson.JSON {
+		for key, inner := range v.ForEach {
+			f.addEmptyObjects(key.Str, inner)
 		}
 	}
 }

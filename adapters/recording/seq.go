@@ -18,6 +18,7 @@ import (
 type counting struct {
 	isOfEachServer bool // two servers have had the same number, so they share no counter
 	isOtherKind    bool // a number has stayed although the state has changed, or has fallen before the others looked like those of lines
+	followsCopy    bool // the last state was a copy
 	steps, jumps   int  // how often a number was the next one of its server, and how often a higher one
 }
 
@@ -76,9 +77,14 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	isAlike := earlier.state == line.state
 	isEqual := isAlike && cmp.Or(earlier.rest, line.rest) == line.rest
 	mayPrecedeRestart := r.s.restartsNext && r.role != spec.Follower
+	followsCopy := c.followsCopy
+	c.followsCopy = false
 	flags := spec.SparseSeq // with that flag, the replay accepts any number
 	switch {
 	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts): // the count begins, or begins anew
+		if former, _ := r.s.formerCount.find(seq); followsCopy && (isEqual || former == line) { // the restart may be a copy too
+			flags |= spec.Undated
+		}
 		r.s.countAnew()
 		c.steps++
 	case seq == last+1:
@@ -93,6 +99,7 @@ func (r *stateReader) readSeq() (isCopy bool) {
 		return false
 	case isEqual && c.areLineNumbers() && !r.restarts: // a restart may really bring back an old state
 		r.a.Seq = max(seq, 1) // 0 would mean no number
+		c.followsCopy = true
 		return true
 	case isAlike, !isKnown && r.numbers[keyTerm] <= r.s.terms.highest: // it may be the line of that number, but nothing proves it
 		r.a.Flags |= spec.Undated
