@@ -81,6 +81,19 @@ func TestTheDumpsOfANodeAreItsDisk(t *testing.T) {
 	}
 }
 
+func TestAHostKeepsItsOlderSegments(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	a, b, c, snapshot := all[0], all[1], all[2], all[3]
+	for name, order := range map[string][]string{
+		"the first host has purged more": {c, a, b, c, snapshot},
+		"the second one has":             {a, b, c, snapshot, c},
+		"the newest files come first":    {snapshot, c, b, a, c, b},
+	} {
+		assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(order...)}), name)
+	}
+	assert.Equal(t, replay.Conforms, pipedDumps(c, a, b, c).Summary.Verdict)
+}
+
 func TestASegmentThatIsDumpedAgain(t *testing.T) {
 	lost := dumpedSections(t, "lost-topic")
 	leader, deposed := lost[0], lost[1]

@@ -16,7 +16,13 @@ func Replicas(sections []*Section) []Replica {
 	if len(all) == 1 { // a snapshot that contradicts its own log is a fault
 		return all
 	}
-	return divide(sections, (*Section).excludes)
+	// A host may keep older files than the one before it, so its dump begins where the offsets fall. If that needs more replicas, the
+	// files were not named in their order.
+	inOrder, inAnyOrder := divide(sections, (*Section).cannotFollow), divide(sections, (*Section).excludes)
+	if len(inOrder) > len(inAnyOrder) {
+		return inAnyOrder
+	}
+	return inOrder
 }
 
 func divide(sections []*Section, isApart func(a, b *Section) bool) (all []Replica) {
@@ -40,6 +46,11 @@ func (s *Section) repeats(other *Section) bool {
 // excludes reports whether no sound disk has both sections.
 func (s *Section) excludes(other *Section) bool {
 	return s.repeats(other) || s.replacesTailOf(other) || other.replacesTailOf(s)
+}
+
+// cannotFollow reports whether no sound disk has s after another section, in the order of their names.
+func (s *Section) cannotFollow(other *Section) bool {
+	return s.excludes(other) || s.Kind == other.Kind && s.Kind != Foreign && s.start < other.start
 }
 
 // replacesTailOf reports whether s is a snapshot that ends within a segment, but in a later epoch.
