@@ -16,6 +16,7 @@ import (
 func unclean(t *testing.T, r Release, c *checker) {
 	folder := play(t, func(folder string) error { return PlayPair(r, folder, Options{}, (*Pair).Unclean) })
 	c.healthy(t, folder, "dump.txt")
+	c.holdPairToDisks(t, r, folder)
 	if got := c.healthy(t, folder, "node?/data"); len(got.Data.Losses) > 0 {
 		t.Errorf("the disks agree again, but got %+v", got.Data.Losses)
 	}

@@ -78,7 +78,7 @@ func (c *Cluster) Record(folder string) error {
 		if err := n.copyData(to); err != nil {
 			return err
 		}
-		if err := c.dump(n, filepath.Join(to, "dump.txt")); err != nil {
+		if err := c.dump(n.Metadata(), filepath.Join(to, "dump.txt")); err != nil {
 			return err
 		}
 	}
@@ -109,16 +109,16 @@ func (n *Node) copyData(to string) error {
 	})
 }
 
-// dump writes what kafka-dump-log --cluster-metadata-decoder prints for all segments and snapshots of a node.
-func (c *Cluster) dump(n *Node, to string) error {
-	files, err := os.ReadDir(n.Metadata())
+// dump writes what kafka-dump-log --cluster-metadata-decoder prints for all segments and snapshots of a metadata log.
+func (c *Cluster) dump(metadata, to string) error {
+	files, err := os.ReadDir(metadata)
 	if err != nil {
 		return err
 	}
 	var names []string
 	for _, f := range files {
 		if strings.HasSuffix(f.Name(), ".log") || strings.HasSuffix(f.Name(), ".checkpoint") {
-			names = append(names, filepath.Join(n.Metadata(), f.Name()))
+			names = append(names, filepath.Join(metadata, f.Name()))
 		}
 	}
 	text, err := c.commands.Run(c.release.dumpTool(), "--cluster-metadata-decoder", "--files", strings.Join(names, ","))
