@@ -34,6 +34,9 @@ func TestEveryDirectoryOfAPartitionHasALine(t *testing.T) {
 	// The rest is synthetic. Broker 1 still lists the partition, and broker 3 is no replica.
 	require.NoError(t, os.Rename(future, stray))
 	require.JSONEq(t, `[[1,"unknown"],[2,"less"],[3,"stray","most"]]`, lines())
+	require.NoError(t, os.Rename(stray+"/partition.metadata", stray+"/id"))
+	require.JSONEq(t, `[[1,"unknown"],[2,"less"],[3,"stray","most"]]`, lines(), "without its topic id")
+	require.NoError(t, os.Rename(stray+"/id", stray+"/partition.metadata"))
 	require.NoError(t, os.Rename(stray, "node3/data/orders-0"))
 	require.JSONEq(t, `[[1,"unknown"],[2,"less"],[3,"most"]]`, lines())
 }

@@ -6,6 +6,8 @@ import (
 	"iter"
 	"maps"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
 // This file finds the partitions in doubt, and collects the facts about their replicas.
@@ -22,7 +24,8 @@ type Row struct {
 	MayTruncate bool      `json:"mayTruncate"` // the disks that were read show that
 	Replicas    []Replica `json:"replicas"`
 
-	unclean Unclean
+	unclean   Unclean
+	isHealthy bool // it is shown only because a stray log has records of its own
 }
 
 // Replica is the facts about one. A nil field is unknown.
@@ -94,12 +97,19 @@ func (s *survey) add(p *Partitions, isImpaired bool) {
 	if !mayDiffer && s.disks == nil {
 		return
 	}
-	replicas := s.replicasOf(p)
-	if !mayDiffer && !slices.ContainsFunc(replicas, Replica.lacksRecords) {
+	var logs []Log
+	if s.disks != nil {
+		logs = s.disks(p, s.cluster.Brokers)
+	}
+	isInDoubt := func(replicas []Replica) bool { return mayDiffer || slices.ContainsFunc(replicas, Replica.lacksRecords) }
+	replicas := s.replicasOf(p, logs)
+	if !isInDoubt(replicas) {
 		return
 	}
-	row := &Row{Replicas: replicas, MayTruncate: mayTruncate(replicas), unclean: p.Unclean}
-	key := row.state() + string(p.Unclean)
+	// A stray log never leads or follows, so no start truncates it, or another log to match it.
+	inUse := s.replicasOf(p, lists.Filter(logs, func(log Log) bool { return log.Aside != "stray" }))
+	row := &Row{Replicas: replicas, MayTruncate: mayTruncate(inUse), unclean: p.Unclean, isHealthy: !isInDoubt(inUse)}
+	key := fmt.Sprint(row.state(), p.Unclean, row.MayTruncate, row.isHealthy)
 	for _, r := range replicas {
 		key += fmt.Sprint(r.Directory, r.mayLead)
 	}
@@ -110,11 +120,7 @@ func (s *survey) add(p *Partitions, isImpaired bool) {
 }
 
 // replicasOf returns a line for each log that was read, and for each replica that was not.
-func (s *survey) replicasOf(p *Partitions) (replicas []Replica) {
-	var logs []Log
-	if s.disks != nil {
-		logs = s.disks(p, s.cluster.Brokers)
-	}
+func (s *survey) replicasOf(p *Partitions, logs []Log) (replicas []Replica) {
 	for _, id := range p.Replicas {
 		if !slices.ContainsFunc(logs, func(log Log) bool { return log.Broker == id && log.Aside == "" }) {
 			replicas = append(replicas, Replica{Broker: id, Metadata: p.listingOf(id), Holds: unread, mayLead: s.mayLead(p, id)})

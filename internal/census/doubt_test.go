@@ -127,7 +127,20 @@ func TestAStrayLogMattersOnlyWithRecordsOfItsOwn(t *testing.T) {
 			stray.Aside = "stray"
 			return []Log{logOf(id, []int32{0, 1}), stray}
 		})
-		require.Equal(t, c.isInDoubt, found.Steps != nil, c.stray)
+		require.Empty(t, found.Steps, c.stray)
+		require.Empty(t, Warning(found.table), c.stray)
 		require.Equal(t, c.isInDoubt, Rows(found.table) != nil, c.stray)
 	}
+}
+
+func TestAStrayLogNeitherCausesNorHidesAStep(t *testing.T) {
+	stepsWith := func(aside string, third ...Log) string {
+		longer := logOf(0, []int32{0, 0, 0})
+		longer.Aside = aside
+		logs := [][]Log{{logOf(0, []int32{0, 0}), longer}, {logOf(1, []int32{0, 0})}, third}
+		return Text(censusOf(1, Partitions{Isr: []int32{0, 1, 2}}, func(_ *Partitions, id int32) []Log { return logs[id] }).Steps)
+	}
+	require.Empty(t, stepsWith("stray"), "the third disk was not read")
+	require.Contains(t, stepsWith("stray", logOf(2, []int32{0})), "First copy every directory")
+	require.Contains(t, stepsWith("future"), "First copy every directory")
 }

@@ -52,7 +52,8 @@ func Steps(t Table) (steps []string) {
 		steps = append(steps, "a start may truncate records: "+dangers(rows)+". "+copyAll(t.rows))
 	}
 	isUnread := func(r Replica) bool { return r.Holds == unread }
-	if rows, ids := having(t.rows, isUnread); rows != nil {
+	impaired := lists.Filter(t.rows, func(row *Row) bool { return !row.isHealthy })
+	if rows, ids := having(impaired, isUnread); rows != nil {
 		steps = append(steps, fmt.Sprintf("only the disks can tell whether a start may truncate records of %s, and the replicas on %s were not read. ",
 			partitionsOf(rows).list(), brokersNamed(ids))+uncleanExample(rows)+
 			"Before a broker starts, even with an empty disk, copy the data directories of all nodes, and run `tracecheck check` on them")

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 )
@@ -18,8 +19,9 @@ func IsAside(path string) bool {
 	if asideOf(path) == "" {
 		return false
 	}
-	_, err := os.Stat(filepath.Join(path, "partition.metadata"))
-	return err == nil
+	entries, _ := os.ReadDir(path) // if that fails, it is searched like any folder, which reports the error
+	// The lack of partition.metadata is one reason for a broker to set a log aside.
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == "partition.metadata" || logdir.IsSegment(e.Name()) })
 }
 
 // asideOf returns "future", "stray" or "".
