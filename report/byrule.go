@@ -77,10 +77,8 @@ func (w *writer) repeats(r *Report, alike []fault, o TextOptions) {
 	rule := first.Rule.ID + " " + first.Rule.Name
 	if r.isExplainedEarlier(first, o) {
 		w.printf("%s: and %d more like the one above, the first at %s\n", rule, count, first.Pos)
-	} else if count == 2 {
-		w.printf("%s: and 1 more at %s\n", rule, last)
-	} else if count > 2 {
-		w.printf("%s: and %d more like the one at %s, the last at %s\n", rule, count-1, first.Pos.within(), last)
+	} else if count > 1 {
+		w.printf("%s: %s\n", rule, andMore(count-1, first.Pos, last))
 	}
 }
 

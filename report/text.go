@@ -184,9 +184,16 @@ func Repeats(out io.Writer, f *Finding) error {
 	if f.Folded == 0 {
 		return nil
 	}
-	_, err := Fprintf(out, "%s %s: and %d more like the one at %s, the last at %s\n",
-		f.Rule.ID, f.Rule.Name, f.Folded, f.Pos.within(), f.Last)
+	_, err := Fprintf(out, "%s %s: %s\n", f.Rule.ID, f.Rule.Name, andMore(f.Folded, f.Pos, f.Last))
 	return err
+}
+
+// andMore counts the repeats of a finding.
+func andMore(n int, first, last Position) string {
+	if n == 1 {
+		return fmt.Sprintf("and 1 more at %s", last)
+	}
+	return fmt.Sprintf("and %d more like the one at %s, the last at %s", n, first.within(), last)
 }
 
 // Afterwards writes what has become of the findings since they were printed: which are withdrawn, and which were repeated. A

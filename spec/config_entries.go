@@ -11,8 +11,8 @@ type configTrail struct {
 	known bool   // index is valid
 	index uint64 // its first entry; 0 if it predates all entries in the trace
 
-	mayHaveUnshownEntry bool // see [Machine.checkVotersHaveSource]
-	ofNewcomer          bool // a server was started with it, and has since been started again with an empty log
+	unshownEntry Entry // the lowest index of an entry for it that no line shows, and the term of its first use; see [Machine.checkVotersHaveSource]
+	ofNewcomer   bool  // a server was started with it, and has since been started again with an empty log
 }
 
 // trail returns what lines have shown of a configuration.

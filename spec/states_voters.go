@@ -28,9 +28,16 @@ func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 	case c.Role != Leader && (m.missing.order || !m.hasSeenLeader()):
 		// The entry may still follow in another server's file, or the group is still being set up.
 		return
-	case m.trail(c.Config).mayHaveUnshownEntry, m.lastUnshownEntry(c) > max(s.votersInUse.upTo, m.bootstrapEnd):
-		// An entry that no line shows may have set them, unless the previous state had to use it already.
-		m.trail(c.Config).mayHaveUnshownEntry = true
+	case m.trail(c.Config).unshownEntry.Index != 0: // an earlier state has had room for their entry
+		return
+	}
+	// An entry that no line shows may have set them. It comes after those that the previous state had to use.
+	used := max(s.votersInUse.upTo, m.bootstrapEnd)
+	if last := m.trail(s.votersInUse.config).unshownEntry; last.Term == c.CurrentTerm { // a later leader may have replaced that one
+		used = max(used, last.Index)
+	}
+	if m.lastUnshownEntry(c) > used {
+		m.trail(c.Config).unshownEntry = Entry{Index: used + 1, Term: c.CurrentTerm}
 		return
 	}
 	if b := m.broken(configFromLog, s); b != nil {

@@ -79,6 +79,9 @@ func TestExcusesAndTheirLimits(t *testing.T) {
 func TestUnshownEntrySetsVoters(t *testing.T) {
 	assert.Empty(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", true))
 	assert.Contains(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", false), "M05", "all entries are shown")
+	const twoChanges = aLeads + "a leader 1 a 1 ab 1; a leader 1 a 1 a 1"
+	assert.Empty(t, brokenRules(t, "", twoChanges+" 1", true))
+	assert.Contains(t, brokenRules(t, "", twoChanges, true), "M05", "one entry cannot hold both")
 	assert.Contains(t, brokenRules(t, "", "a candidate 1 a 0 abc; b follower 1 a 0 abc; a leader 1 a 0 abcd", true), "M05", "there is no entry")
 }
 
