@@ -43,7 +43,7 @@ func TestSamples(t *testing.T) {
 			}
 			text, _, _ := strings.Cut(string(want), "\n\nwith -v:")
 			const folded = "-v shows each in full"
-			abridged := regexp.MustCompile(folded + "|more like the one")
+			abridged := regexp.MustCompile(folded + "|more like the one|and 1 more at")
 			text = regexp.MustCompile(`(?m)^.* \(the same step\)$`).ReplaceAllString(text, folded)
 			if !abridged.MatchString(text) {
 				require.EqualError(t, report.Err(), text)
