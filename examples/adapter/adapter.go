@@ -1,9 +1,10 @@
 // Package adapter checks etcd-io/raft in a test, without any file. It turns that library's own events into the states of
 // docs/recorders.md, and checks them as "tracecheck check" does. Copy this file for your own Raft.
 //
-// To build a copy outside this repository, leave the go.mod behind, and run this in your own module:
+// To build a copy outside this repository, take only this file, and run this in your own module:
 //
 //	go mod edit -replace github.com/tracecheck/tracecheck=PATH_OF_YOUR_CHECKOUT
+//	go mod edit -require go.etcd.io/raft/v3@v3.6.0
 //	go mod tidy
 package adapter
 
