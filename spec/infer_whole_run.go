@@ -131,7 +131,8 @@ func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 		}
 	}
 	l, one := s.logs.one()
-	if !one || !s.leads() || m.missing.implies(ImpliedCommits) {
+	// A limit may remain from the time when each request seemed to have a line, so an append always lifts it.
+	if !one || !s.leads() || m.missing.implies(ImpliedCommits) && a.Kind != ClientRequest {
 		return
 	}
 	if endsInOwnTerm := l.isFullyKnown() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {
