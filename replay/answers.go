@@ -49,7 +49,7 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	if !m.Success || !canCompare || book.has(key, m) {
 		return false
 	}
-	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0
+	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0 || l.mayBeIdleAnswer(m)
 	if hidesHeartbeats && m.Type == spec.AppendEntriesResponse { // the answer to one may have no line
 		if _, answered := book.highest[key]; !answered {
 			return false

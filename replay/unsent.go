@@ -20,6 +20,9 @@ type sendBook struct {
 	sent    sent
 	kinds   [numKindsOfSends]kindOfSend
 	unsent  map[uint64]receipt // by fingerprint
+	held    map[spec.ID]uint64 // the highest index that each server has sent or acknowledged
+
+	showsStale [spec.NumMessageTypes]bool // by the type of its answer: a request of an earlier term has had a line
 }
 
 // kindOfSend is what the sends of one kind have shown; see [kindOf].
@@ -57,11 +60,15 @@ func (l *lines) followSends(a *spec.Action) {
 	if !b.isWhole || !isRequest && !isAnswer {
 		return
 	}
+	if b.held == nil {
+		b.held = make(map[spec.ID]uint64)
+	}
 	kind, key := &b.kinds[kindOf(&m)], envelope(m.Type, m.From, m.To, m.Term)
 	if a.Kind == spec.Send {
 		b.isWhole = m.Has&spec.MsgTerm != 0 // otherwise it may be any message
 		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
 		b.add(key)
+		b.held[m.From] = max(b.held[m.From], m.Match, m.LogIndex+m.Entries)
 		if isRequest {
 			b.add(m.Fingerprint())
 		}
@@ -72,6 +79,12 @@ func (l *lines) followSends(a *spec.Action) {
 	broadcast := envelope(m.Type, m.From, m.From, m.Term)
 	if isRequest {
 		b.add(envelope(m.Type+1, m.To, m.From, m.Term)) // its answer need not have a line of its own
+		if m.Term < l.writer(a.Server).at.term {
+			b.showsStale[m.Type+1] = true
+		}
+		if heartbeats := &b.kinds[m.Type]; !kind.hasLines && heartbeats.fields&spec.MsgEntries != 0 { // those lines would show entries too
+			kind = heartbeats
+		}
 		if kind.fields == m.Has && !kind.varies {
 			key, broadcast = m.Fingerprint(), toAll.Fingerprint()
 		}
@@ -79,9 +92,21 @@ func (l *lines) followSends(a *spec.Action) {
 	isOwnAnswer := m.Success && m.From == m.To // a server may count itself without any send
 	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording) && !isOwnAnswer
 	wouldBeKnown := kind.hasLines && !b.sent.forgot
-	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) {
+	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) && !l.mayBeIdleAnswer(&m) {
 		b.await(key, receipt{m, a.Ref})
 	}
+}
+
+// mayBeIdleAnswer reports whether m may answer a request that has changed nothing at its sender. Many handlers return without a line then.
+func (l *lines) mayBeIdleAnswer(m *spec.Message) bool {
+	switch {
+	case m.Has&spec.MsgSuccess == 0, !impliesMessages(l.group):
+		return false
+	case !m.Success:
+		return m.Term <= l.writer(m.From).at.term && !l.sends.showsStale[m.Type]
+	}
+	showsHeartbeats := l.sends.kinds[spec.AppendEntriesRequest].hasLines
+	return m.Type == spec.AppendEntriesResponse && !showsHeartbeats && m.Match <= l.sends.held[m.From]
 }
 
 // mostUnsent limits the receipts that wait for the line of their send.

@@ -173,10 +173,12 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		return
 	}
 	// The leader of each term may have sent its log from index 1 up to the needed entry.
+	onlyAsks := a.Message.Type == RequestVoteRequest && !a.shows(HasLastIndex|HasCommit|HasApplied)
 	for k := range term - firstTerm + 1 {
 		t := firstTerm + k
 		ofTerm := m.entriesOfTerm(t)
-		if ofTerm.Leader == Nil || ofTerm.Leader == s.id {
+		if ofTerm.Leader == Nil || ofTerm.Leader == s.id ||
+			onlyAsks && t == a.Message.Term { // a candidate has nothing from the winner of its term
 			continue
 		}
 		if !ofTerm.Rooted { // the log of that leader is unknown

@@ -96,6 +96,9 @@ func (m *Machine) answerLeader(s *server, msg *Message) {
 		if msg.Has&logPlace == logPlace && msg.LogTerm != 0 {
 			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
 		}
+		if m.missing.impliedMessages { // an event that shows a request and its refusal has finished with that request
+			s.received.fromLeaders.dropIf(func(r *request) bool { return r.by.Ref == m.ref })
+		}
 		return
 	case m.Group.WholeRun && msg.Has&MsgMatch != 0 && m.action.After.Role == Candidate: // even a heartbeat ends a candidacy
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write

@@ -87,12 +87,17 @@ func (d *decoder) testNewTerm() {
 	}
 }
 
-// testCommitter doubts a new commit of a leader that has restarted. The machine would assume that it has counted before its crash.
+// testCommitter doubts a commit of a leader that has restarted. The machine would assume that it has counted before its crash.
+// It may read back an earlier index, but not under an action that only leaders take in a log with their requests.
 func (d *decoder) testCommitter(c spec.State) {
 	s := d.s
 	hasRestarted := s.role == spec.Follower && s.commit == 0 && s.led == c.CurrentTerm && s.led != 0
-	if hasRestarted && d.isAction() && c.CommitIndex > d.shared().committed {
-		d.raise("late commit", fmt.Sprintf("%s commits a further entry in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
+	readBack := d.shared().committed
+	if d.c.hasSent(spec.AppendEntriesRequest) && !d.use.ofFollowers {
+		readBack = 0
+	}
+	if hasRestarted && d.isAction() && c.CommitIndex > readBack {
+		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
 	}
 }
 
@@ -107,12 +112,24 @@ func (d *decoder) isWholeMessage(x exchange) bool {
 func (d *decoder) receivesAnswer(x exchange) {
 	c := d.stateBeside(x)
 	c = d.afterStep(c, d.effectOfTerm(c))
+	d.testFirstAcknowledgement(x)
 	a := d.addAnswer(x)
 	if c.Role == spec.Leader && !d.s.leads(c.CurrentTerm) { // this vote lets it win
 		d.step(spec.Observe, c)
 		return
 	}
 	d.showState(a, c)
+}
+
+// testFirstAcknowledgement doubts a commit that has come before it. The machine could not know then that arrivals have lines.
+func (d *decoder) testFirstAcknowledgement(x exchange) {
+	s := d.s
+	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts)
+	needsOthers := s.backed == s.term // a lone voter does not
+	if isFirst && needsOthers && s.commit != 0 && x.result == spec.Holds {
+		d.raise("early commit", fmt.Sprintf("%s has committed entry %d before its first acknowledgement arrives; if that line is written late, write it before the commit",
+			d.c.NameOf(s.id), s.commit))
+	}
 }
 
 // handlesRequest reads the receipt of a request, the answer to it, or both.

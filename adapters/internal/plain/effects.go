@@ -147,5 +147,17 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 	d.l.setText(names.Log, "")
 }
 
+// restartsInRole reports whether a Restart with the state c leaves a candidate or a leader. If the line repeats its server's commit index,
+// it may be from before the crash, and that index leaves c. Only such a line, or a known habit, excuses a leader.
+func (d *decoder) restartsInRole(c *spec.State) bool {
+	d.readLog(c)
+	if n := c.CommitIndex; n != 0 && n == d.s.commit && n <= c.LastIndex {
+		d.excuse(c, spec.HasCommit)
+	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
+		return true
+	}
+	return d.afterStep(*c, inRole(spec.Follower)).Role != spec.Follower
+}
+
 // isAfterStep reports whether the line says that its values are from after the step.
 func (l *line) isAfterStep() bool { return strings.HasPrefix(l.paths[names.OwnTerm], "after.") }
