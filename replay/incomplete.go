@@ -73,6 +73,9 @@ func (t *trial) guessesOfStates(r *spec.Rule) assume.List {
 	case r.Invariant() && r.Topics.HasAny(ruletopic.SingleVote|ruletopic.Leaders): // two votes or two leaders need only their two lines
 	case key != "":
 		return assume.LocalGuess(assume.KeysMean, fmt.Sprintf("%q in the header means nothing", key), fmt.Sprintf("%q in the header was meant to allow it", key))
+	case t.guessesEndsOfLogs() && !isOfTermsOrVotes(r): // those compare no commit index with a log
+		return assume.LocalGuess(assume.KeysMean, `"lastLogIndex" counts from 1`,
+			`"lastLogIndex" counts from 0, as "commitIndex" does; add "conventions":{"endsFromZero":true} to the header, or false if it does not`)
 	case t.beginning.late != spec.Nil && isOfMembership(r): // every reading takes the first voters that it sees for the founders
 		return t.guessesOfWholeRun()
 	case r == spec.CommitQuorum && t.beginning.mayBeUnderWay && !t.beginning.hasSeenCampaign(): // only recorded RPCs show the leader
@@ -80,6 +83,18 @@ func (t *trial) guessesOfStates(r *spec.Rule) assume.List {
 			`the recording begins after the election; record from the first start, or else leave out "wholeRun"`)
 	}
 	return nil
+}
+
+// guessesEndsOfLogs reports whether commits count from 0 and the ends of logs are read as from 1, in states that do not begin with
+// the empty log which would tell.
+func (t *trial) guessesEndsOfLogs() bool {
+	v := t.group.Conventions
+	countsDiffer := v.Holds(conventions.CommitsFromZero) && v.Denies(conventions.EndsFromZero)
+	return t.beginning.mayBeUnderWay && countsDiffer && !v.States(conventions.EndsFromZero)
+}
+
+func isOfTermsOrVotes(r *spec.Rule) bool {
+	return r.ID[0] == 'V' || r.Topics.HasAny(ruletopic.Terms) || r == spec.RestartKeepsVote || r == spec.RestartKeepsTerm
 }
 
 func isOfMembership(r *spec.Rule) bool { return r.ID[0] == 'M' }
