@@ -130,6 +130,55 @@ func TestRunsThatAreNamedLikePieces(t *testing.T) {
 	}
 }
 
+// TestPiecesThatDoNotAdjoin: what comes a day later may be the end of another run, so only a fault within one piece is sure.
+func TestPiecesThatDoNotAdjoin(t *testing.T) {
+	verdictAfterADay := func(sample string, offset int) []replay.Verdict {
+		logs := sampleFiles(t, "etcd-raft/"+sample+"/trace.*")
+		if findings := reportsOn(t, logs, nil)[0].Findings; findings != nil {
+			offset += int(findings[0].Pos.Line)
+		}
+		pieces := rotatedAt(logs[0], 0, offset)
+		pieces[1].Text = bytes.ReplaceAll(pieces[1].Text, []byte(`"ts":17000`), []byte(`"ts":17001`))
+		return verdictsOf(reportsOn(t, pieces, nil))
+	}
+	assert.Equal(t, []replay.Verdict{replay.Conforms}, verdictAfterADay("crash", 100))
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictAfterADay("mutant-hardstate-lost", -1))
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictAfterADay("mutant-hardstate-lost", 0))
+}
+
+// TestKubeletsNumbers has synthetic lines. 10.log is the life after 9.log, and each life may be rotated.
+func TestKubeletsNumbers(t *testing.T) {
+	piece := func(name string, second int, text string) inputtest.File {
+		line := fmt.Appendf(nil, `{"level":"info","ts":"2026-03-02T10:00:%02d.000Z","msg":%q}`+"\n", second, text)
+		return inputtest.File{Name: "pods/prod_etcd-0_f232f045/etcd/" + name, Text: line}
+	}
+	const starts = "newRaft 8e9e05c52164694d [peers: [], term: %d, commit: 9, applied: 0, lastindex: 9, lastterm: 3]"
+	for term, isFaulty := range map[int]bool{6: false, 3: true} {
+		reports := reportsOn(t, []inputtest.File{
+			piece("9.log.20260302-100002", 1, fmt.Sprintf(starts, 5)),
+			piece("9.log", 2, "8e9e05c52164694d became follower at term 6"),
+			piece("10.log", 9, fmt.Sprintf(starts, term)),
+		}, nil)
+		require.Len(t, reports, 1)
+		assert.Regexp(t, `100002 \+ .*9.log \+ .*10.log`, reports[0].Files)
+		assert.Equal(t, isFaulty, len(reports[0].Findings) > 0, "term %d", term)
+	}
+}
+
+// TestAGapInWhichALeaderStepsDown has a synthetic trace. The gap may hold both ends of an acknowledgement, but no second vote.
+func TestAGapInWhichALeaderStepsDown(t *testing.T) {
+	trace := sampleFiles(t, "etcd-raft/replication/trace.*")[0]
+	const proposes = `"name":"Replicate","nid":"(\d)","state":\{"term":(\d+),"vote":"\d","commit":\d+\},"role":"StateLeader","log":(\d+),(.*\n)`
+	event := regexp.MustCompile(`(?m)^(.*)` + proposes)
+	at := event.FindSubmatchIndex(trace.Text)
+	require.NotNil(t, at)
+	for vote, want := range map[string]replay.Verdict{"$2": replay.Inconclusive, "0": replay.Violation} {
+		follows := `$1"name":"Ready","nid":"$2","state":{"term":$3,"vote":"` + vote + `","commit":50},"role":"StateFollower","log":50,$5`
+		text := event.Expand(bytes.Clone(trace.Text[:at[1]]), []byte(follows), trace.Text, at)
+		assert.Equal(t, []replay.Verdict{want}, verdictsOf(reportsOn(t, []inputtest.File{{Name: trace.Name, Text: text}}, nil)), vote)
+	}
+}
+
 func TestAPieceThatBeginsWithALaggingServer(t *testing.T) {
 	piece := func(name string, lagging, term int) inputtest.File {
 		text := []byte(`{"tracecheck":1,"voters":["a","b","c"]}` + "\n")

@@ -45,7 +45,7 @@ func Group(logs []*Log) Roster {
 		c.Assumed = slices.Concat(c.refuted(), in.assumeOf(c))
 		for _, s := range c.Servers {
 			c.Left = append(c.Left, s.omissions(logs)...)
-			c.Assumed = append(c.Assumed, s.guessOfPieces(logs)...)
+			c.Assumed = slices.Concat(c.Assumed, s.guessOfPieces(logs), s.guessesOfPauses())
 		}
 		c.Left = append(c.Left, c.blanks(r.Unread)...)
 		c.Assumed = append(c.Assumed, c.otherNames()...)

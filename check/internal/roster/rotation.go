@@ -7,12 +7,16 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // A log in pieces is that log. This file joins the pieces before any sign is asked, and surveys them as one text. The survey
 // of a single piece only decides whether it goes on from the one before it.
+
+// longestSeam is the longest pause between two pieces that adjoin.
+const longestSeam = int64(time.Minute)
 
 // joinPieces makes one log of the files that are named as one and adjoin.
 func joinPieces(servers []*Server) []*Server {
@@ -120,7 +124,7 @@ func (m seam) goesBack() bool {
 
 func (m seam) adjoins() bool {
 	p := m.pause()
-	return p.from != 0 && p.to-p.from <= int64(time.Minute)
+	return p.from != 0 && p.to-p.from <= longestSeam
 }
 
 // keepsAddress reports whether the next file calls its server by the address that the log has listed for its own id.
@@ -161,6 +165,27 @@ func (m seam) keepsRun() bool {
 		}
 	}
 	return isKnown && 2*goOn >= inBoth
+}
+
+// guessesOfPauses returns the guess that a log of several servers holds one run, for each seam at which its pieces do not adjoin.
+// Their terms go on, but so may those of another run whose beginning is missing.
+func (s *Server) guessesOfPauses() (list assume.List) {
+	if !s.sum.Mixed() || s.isRecording() { // another run would have written a header
+		return nil
+	}
+	pieces := labels(s.Logs)
+	for i, pause := range Pauses(s.Logs) {
+		if pause.from == 0 || pause.to-pause.from <= longestSeam {
+			continue
+		}
+		both := pieces[i] + " and " + pieces[i+1]
+		list = append(list, assume.Assumption{
+			Kind: assume.InOrder, A: assume.In(pieces[:i+1]...), B: assume.In(pieces[i+1:]...), PoolsEntries: true,
+			Text:   both + " are from one run",
+			Unless: both + " are from two runs, since over a minute lies between them; if they are from one, join them with cat",
+		})
+	}
+	return list
 }
 
 // takePiece is [Server.take] for the next piece of a log.
