@@ -34,9 +34,12 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 #
 # Some tests wait for other processes, so one more package runs at a time than there are cores.
 quick test test-long test-releases: export GOGC = 400
-test: bin/gotestsum ## run the tests, without the long searches
+test: bin/gotestsum ## run the tests, without the long searches and the releases' saved states
 	go list -export ./cmd/tracecheck >/dev/null
-	bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m ./...
+	bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m -skip '$(ofReleases)' ./...
+
+# These open the saved states of every release, so they run in test-releases.
+ofReleases = ^Test(Released(States|Fields|Numbers|Clusters)|Format1)$$
 
 # The packages that have a longer form of a test.
 searches = $(sort $(dir $(shell grep -rl --include='*_test.go' -e 'testing.Short()' -e '^//go:build !short' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
@@ -46,7 +49,7 @@ test-long: bin/gotestsum ## run the searches with all their seeds and the larges
 
 test-releases: bin/gotestsum ## compare this build with each release: all saved states, the samples and their health, drafts, and written files
 	bin/gotestsum -- -vet=off -timeout 30m ./internal/dev/promise
-	bin/gotestsum -- -vet=off -timeout 30m ./cmd/tracecheck -run 'TestReleased|TestFormat1'
+	bin/gotestsum -- -vet=off -timeout 30m ./cmd/tracecheck ./cmd/tracecheck/internal/saved -run '$(ofReleases)'
 
 # Long recordings are too large for the repository. RECORDINGS names their folder, which has traces/ and seeds/. `make bench` uses them too.
 export TRACECHECK_RECORDINGS = $(abspath $(RECORDINGS))
