@@ -48,6 +48,8 @@ func TestPresentOfAnEarlierRelease(t *testing.T) {
 	)
 	member, present := w.Logs()[0].Now, *w.Present()
 	resumed := asReleased(w)
+	require.True(t, member.AwaitsLeader)
+	member.AwaitsLeader = false // such a state lacks the lines that name a leader, so it cannot claim that there were none
 	require.Equal(t, member, resumed.Logs()[0].Now)
 	require.Equal(t, present, *resumed.Present())
 }
