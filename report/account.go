@@ -85,17 +85,17 @@ func (w *writer) fullAccount(r *Report) {
 	w.aspects(r, "", true)
 	w.field("files", r.shortFiles())
 	if r.Adapter != "" {
-		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
+		w.fitted("  adapter ", fmt.Sprintf("%s (%s)", r.Adapter, r.How))
 	}
 	if l.Read > 0 || s.Disks.Partitions == 0 && !r.withoutLogs() {
-		w.printf("  lines   %s read = %s checked + %s ignored + %s unrecognised + %s damaged\n",
-			prose.Thousands(l.Read), prose.Thousands(l.Checked), prose.Thousands(l.Ignored), prose.Thousands(l.Unrecognised), prose.Thousands(l.Damaged))
+		w.fitted("  lines   ", fmt.Sprintf("%s read = %s checked + %s ignored + %s unrecognised + %s damaged",
+			prose.Thousands(l.Read), prose.Thousands(l.Checked), prose.Thousands(l.Ignored), prose.Thousands(l.Unrecognised), prose.Thousands(l.Damaged)))
 	}
 	for _, reason := range l.Reasons {
-		w.printf("          %s\n", r.describe(reason))
+		w.fitted("          ", r.describe(reason))
 	}
 	if s.Groups > 0 && r.Against == "" {
-		w.printf("  run     %s, %s, %s, commit %d\n", r.lastTerm(), r.electionCount(), prose.Plural(s.Restarts, "restart"), s.MaxCommit)
+		w.fitted("  run     ", fmt.Sprintf("%s, %s, %s, commit %d", r.lastTerm(), r.electionCount(), prose.Plural(s.Restarts, "restart"), s.MaxCommit))
 	}
 	w.actions(r.Use)
 	w.rules(s)
@@ -134,7 +134,7 @@ func (w *writer) rules(s *replay.Summary) {
 		}
 	}
 	if len(counts) > 0 {
-		w.printf("  rules   %s\n", strings.Join(counts, " · "))
+		w.fitted("  rules   ", strings.Join(counts, " · "))
 	}
 }
 

@@ -83,7 +83,7 @@ func (w *writer) aspects(r *Report, amount string, inFull bool) {
 	}
 	if len(checked)+len(unchecked) == 0 {
 		if amount != "" {
-			w.printf("%s%s\n", w.margin("checked"), amount)
+			w.fitted(w.margin("checked"), amount)
 		}
 		return
 	}

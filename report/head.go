@@ -277,6 +277,15 @@ func (r *Report) when(p story.Place) string {
 	return ""
 }
 
+// fitted is [writer.wrapped] on a terminal. Files and pipes get one line.
+func (w *writer) fitted(margin, text string) {
+	if w.columns == 0 {
+		w.printf("%s%s\n", margin, text)
+		return
+	}
+	w.wrapped(margin, text)
+}
+
 // wrapped writes a text behind a margin, with all further lines below the first one.
 func (w *writer) wrapped(margin, text string) {
 	var words []string
