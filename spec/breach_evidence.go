@@ -44,6 +44,17 @@ func (m *Book) because(b *Breach, by Mark, value string) {
 	b.Why = append(b.Why, e)
 }
 
+const inferredRestart = "seems to restart"
+
+// becauseRestart adds the last restart of s.
+func (m *Book) becauseRestart(b *Breach, s *server) {
+	what := deeds[Restart]
+	if s.lines.isStartInferred {
+		what = inferredRestart
+	}
+	m.Because(b, s.lines.start, s.id, what)
+}
+
 // BecauseLeader adds the line that showed who leads a term.
 func (m *Book) BecauseLeader(b *Breach, term uint64) {
 	if r := m.Lineage.Run(m.Lineage.Find(term)); r.Leader != Nil {
@@ -130,6 +141,12 @@ var deeds = [NumKinds]string{
 func (a *Action) Does() string { return deedOf(a).words() }
 
 func (d deed) words() string {
+	switch d.basis() {
+	case hidden.KnownLeader:
+		return "learns who leads"
+	case hidden.ResetCommit:
+		return inferredRestart
+	}
 	switch d.kind() {
 	case Send:
 		return sent[d.message()]

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // This file has what every guard uses to report: [Machine.breaks] counts a rule and begins a breach, and [Machine.finish]
@@ -95,6 +96,9 @@ func (m *Machine) Behind(b *Breach, f Field) {
 
 // StepName implements [Protocol].
 func (m *Machine) StepName(a *Action) string {
+	if hidden.BasisOf(a) == hidden.KnownLeader { // the line shows no heartbeat
+		return Observe.String() + "(" + m.Name(a.Server) + ")"
+	}
 	s := m.nameOf(a) + "(" + m.Name(a.Server)
 	arrow := " → "
 	if a.Kind == Receive {

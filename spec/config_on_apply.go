@@ -82,7 +82,7 @@ func (m *Machine) checkRecallsCommittedConfig(s *server, index uint64) {
 		now := m.configText(m.Group.ConfigOf(s.config()))
 		b.Message = sprintf("server %s uses configuration %s; the entry for that is %s, which no server has committed",
 			m.Name(s.id), now, m.TipText(entry))
-		m.Because(b, s.lines.start, s.id, "restarts")
+		m.becauseRestart(b, s)
 		b.Allowed = "the last configuration that is committed"
 		b.Help = appliesOnlyCommitted
 		m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)

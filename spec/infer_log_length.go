@@ -73,7 +73,7 @@ func (m *Machine) reportLostFormerCommit(s *server, former Bound, end uint64) {
 	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d",
 		m.Name(s.id), m.written(end), m.written(former.N))
 	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
-	m.Because(b, s.lines.start, s.id, "restarts")
+	m.becauseRestart(b, s)
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
 	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
 	b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"

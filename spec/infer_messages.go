@@ -351,7 +351,7 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 		l := &s.logs.of[i]
 		if l.End == Any {
 			held = max(held, a.neededIndex())
-		} else if m.hasPrefix(l, m.leaderLog(term, l.End)).unless(m.hasImpossibleLog) != Fails { // after such a log, only lengths are known
+		} else if m.hasPrefix(l, m.leaderLog(term, l.End)) != Fails {
 			held = max(held, l.End)
 		}
 	}

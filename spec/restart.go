@@ -66,7 +66,7 @@ func (m *Machine) beginIncarnation(s *server, c *State, isCertain, staysVoter bo
 		s.commit.between(0, 0, Mark{})
 		isNew = true
 	}
-	s.lines.restart(m.ref, isCertain)
+	s.lines.restart(m.by, isCertain)
 	s.campaigns.withdrawOffer()
 	if s.unseen.requests { // its commit index may have come from any leader
 		s.commit.forgetLeader()

@@ -69,7 +69,7 @@ func (m *Machine) checkWinsWithOfferedLog(s *server) {
 		b.Message = sprintf("server %s became Leader of term %d with a log that ends at %s; it needs the vote of %s, which was given for a log up to %s that it has lost in a crash",
 			m.Name(s.id), term, m.logText(l), m.Name(voidVote.by.server()), lost)
 		m.because(b, voidVote.by, "votes for a log that ends at "+lost)
-		m.Because(b, s.lines.start, s.id, "restarts")
+		m.becauseRestart(b, s)
 		b.Allowed = sprintf("a new election in term %d", term+1)
 		b.Help = storeBeforeAsking
 		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm, FieldLastIndex)
@@ -92,7 +92,7 @@ func (m *Machine) checkWinsOnce(s *server) {
 		b.Message = sprintf("server %s became Leader of term %d a second time; it has forgotten the first in a crash, and may now write other entries with the same index and term",
 			m.Name(s.id), term)
 		m.because(b, d.wins[i].By, sprintf("term %d", term))
-		m.Because(b, s.lines.start, s.id, "restarts")
+		m.becauseRestart(b, s)
 		b.Allowed = sprintf("a new election in term %d", term+1)
 		b.Help = storeBeforeAsking
 		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldTerm)

@@ -144,7 +144,7 @@ func (m *Machine) reportLostCopy(leader, s *server, n uint64, t Tip) {
 	}
 	b.Message = sprintf("server %s acknowledged %s and restarted without it; leader %s needs that copy to commit %d",
 		m.Name(s.id), m.TipText(t), m.Name(leader.id), m.written(n))
-	m.Because(b, s.lines.start, s.id, "restarts")
+	m.becauseRestart(b, s)
 	m.because(b, s.logs.by, "log "+m.logsText(&s.logs))
 	m.becauseAnswered(b, leader)
 	b.Allowed = sprintf("a log that ends at %d or later after the restart", m.written(t.Index))
@@ -173,7 +173,7 @@ func (m *Machine) checkCountedVotes(s *server) {
 	}
 	b.Message = sprintf("server %s voted for %s in term %d and restarted without that vote; %s needs it to become leader",
 		m.Name(lost.id), m.Name(s.id), term, m.Name(s.id))
-	m.Because(b, lost.lines.start, lost.id, "restarts")
+	m.becauseRestart(b, lost)
 	if v, proven := lost.disk.vote(term); proven {
 		m.because(b, v.by, "")
 	}

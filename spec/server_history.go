@@ -1,6 +1,10 @@
 package spec
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
 
 // This file has what a server's earlier lines have shown, beyond its present variables.
 
@@ -14,6 +18,7 @@ type lines struct {
 	logTerm      uint64 // its term when a line last showed the end of its log
 
 	truncation       Bound // the last cut of its log; it removed no entry before N-1, since a line may name the last entry that stays
+	isStartInferred  bool  // no line states the restart at start
 	hasAnsweredAhead bool  // a recorded RPC has shown a vote or a copy that its last state lacks
 }
 
@@ -21,10 +26,10 @@ type lines struct {
 func (l *lines) begin(isState bool) { l.any, l.hasAnsweredAhead = true, l.hasAnsweredAhead && !isState }
 func (l *lines) end(at Ref)         { l.last = at }
 
-func (l *lines) restart(at Ref, isCertain bool) {
-	l.start = at
+func (l *lines) restart(by Mark, isCertain bool) {
+	l.start, l.isStartInferred = by.Ref, !isCertain || by.basis() == hidden.ResetCommit
 	if !isCertain {
-		l.assumedStart = at
+		l.assumedStart = by.Ref
 	}
 }
 

@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/hidden"
+
 // This file defines the type for a variable whose value is only partly known: a range of numbers.
 // Each end remembers the line that set it, so that a finding can cite that line.
 
@@ -17,12 +19,14 @@ type Mark struct {
 type deed uint64
 
 func deedOf(a *Action) deed {
-	return deed(a.Message.From) | deed(a.Message.To)<<16 | deed(a.Server)<<32 | deed(a.Kind)<<48 | deed(a.Message.Type)<<56
+	return deed(a.Message.From) | deed(a.Message.To)<<16 | deed(a.Server)<<32 | deed(a.Kind)<<48 | deed(a.Message.Type)<<56 |
+		deed(hidden.BasisOf(a))<<61
 }
 
 func (d deed) server() ID           { return ID(d >> 32) }
 func (d deed) kind() Kind           { return Kind(d >> 48) }
-func (d deed) message() MessageType { return MessageType(d >> 56) }
+func (d deed) message() MessageType { return MessageType(d >> 56 & 0x1f) }
+func (d deed) basis() hidden.Basis  { return hidden.Basis(d >> 61) }
 
 // peer returns the other end of the message; Nil if there is none.
 func (d deed) peer() ID {

@@ -20,6 +20,7 @@ func (m *Machine) valuesOf(id ID) (v hidden.Server[State, StateFields]) {
 		HasVote.when(hasOneVote && vote != Nil) | // the machine may only assume that a candidate has cast none
 		(HasLastIndex | HasLastTerm).when(hasOneLog && log.exact()) |
 		HasCommit.when(s.commit.exact())
+	v.Certain &^= HasVote.when(!s.term.exact()) // a later term has its own vote
 	if fall := &s.commit.fall; fall.hasFallen { // the range keeps the highest index
 		v.Memory.CommitIndex, v.Certain = min(fall.shown, v.Memory.CommitIndex), v.Certain&^HasCommit
 	}

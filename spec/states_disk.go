@@ -33,9 +33,6 @@ func (m *Machine) acknowledgeDisk(s *server) {
 
 	// A commit counts the copies of an entry of the leader's own term. The answer may leave after s has entered a later term.
 	leader := m.leaderOf(disk.LastTerm)
-	if current := m.leaderOf(disk.CurrentTerm); m.hasImpossibleLog && current != Nil { // its last entry no longer says what precedes it
-		m.handleAppendEntriesResponse(m.server(current), s.id, disk.CurrentTerm, disk.LastIndex)
-	}
 	if leader == s.id {
 		m.countOwnDisk(s)
 	} else if leader != Nil {

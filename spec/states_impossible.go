@@ -15,7 +15,7 @@ func (m *Machine) explainImpossibleLog(s *server, a *Action) {
 	if at == 0 {
 		return
 	}
-	m.hasImpossibleLog = true
+	m.acknowledgeEach(s, a.Entries)
 	old, last, next := m.logBefore, a.Entries[at-1], a.Entries[at]
 	keepsSuffix := m.Lineage.HasTerm(old, last.Index, last.Term) == Fails && m.Lineage.HasTerm(old, next.Index, next.Term) == Holds
 	for _, b := range m.Breaches {
@@ -36,6 +36,15 @@ func (m *Machine) explainImpossibleLog(s *server, a *Action) {
 		b.Why = nil
 		m.Because(b, s.lines.last, s.id, "has entries "+was)
 		m.Finish(b, "has entries "+now)
+	}
+}
+
+// acknowledgeEach lets the leader that created an entry count its copy on s, whose last entry no longer says what precedes it.
+func (m *Machine) acknowledgeEach(s *server, entries []Entry) {
+	for _, e := range entries {
+		if leader := m.leaderOf(e.Term); leader != Nil {
+			m.handleAppendEntriesResponse(m.server(leader), s.id, e.Term, e.Index)
+		}
 	}
 }
 

@@ -114,6 +114,7 @@ func TestKeptSuffixAccusesOnlyItsServer(t *testing.T) {
 	const kept = aLeads + "a leader 1 a 1 abc 1 1 1; b candidate 2 b 0 abc 1; c follower 2 b 0 abc; b leader 2 b 0 abc 1 2 2 2; a follower 2 - 1 abc 1 2 1;"
 	assert.NotContains(t, brokenRules(t, "", kept+"b leader 2 b 2 abc 1 2 2 2", false), "C01")
 	assert.Contains(t, brokenRules(t, "", kept+"b leader 2 b 4 abc 1 2 2 2", false), "C01", "nobody else has that many entries")
+	assert.Contains(t, brokenRules(t, "", kept+"b leader 2 b 3 abc 1 2 2 2", false), "C01", "the kept entry is no copy")
 }
 
 func TestFindingFitsANarrowTerminal(t *testing.T) {
@@ -128,4 +129,16 @@ func TestFindingFitsANarrowTerminal(t *testing.T) {
 	}
 	assert.LessOrEqual(t, widest(50), 50)
 	assert.Greater(t, widest(0), 80)
+}
+
+func TestEvidenceCallsAGuessedRestartAGuess(t *testing.T) {
+	for restart, want := range map[string]string{"": "seems to restart", "a restarts;": "restarts"} {
+		var deeds []string
+		for _, f := range findingsOf(t, "", aLeads+restart+"a follower 1 a 0 abc 1; a candidate 1 a 0 abc 1; a leader 1 a 0 abc 1", false, false) {
+			for _, why := range f.Why {
+				deeds = append(deeds, why.What)
+			}
+		}
+		assert.Contains(t, deeds, want)
+	}
 }

@@ -16,6 +16,7 @@ type entry struct {
 	digest  uint32
 	setting int32 // see [Record.Setting]; the level of a feature
 	newest  int16 // the highest metadata.version that a controller supports; 0 if unknown
+	guards  int8  // the ResourceType of an ACL; 0 if unknown
 	ref     spec.Ref
 }
 
@@ -59,7 +60,7 @@ func (m *Image) changeEntry(r *Record, ref spec.Ref) {
 	case RemoveToken:
 		r.Name = was.label
 	case RemoveACL:
-		r.Name = was.label
+		r.Name, r.ResourceType = was.label, was.guards
 		fallthrough
 	case ACL, RemoveCredential:
 		m.guard(ruleEntries, anyVersion, func() *objection { return fitsEntry(r, was, had) })
@@ -73,7 +74,7 @@ func (m *Image) changeEntry(r *Record, ref spec.Ref) {
 		e.newest = release.Max
 	}
 	if !had || r.Type == ACL {
-		e.label = r.label()
+		e.label, e.guards = r.label(), r.ResourceType
 	}
 	m.setEntry(of, key, e, !removes)
 }
