@@ -122,3 +122,58 @@ func TestReplayRepeatsNoRow(t *testing.T) {
 	input.Close()
 	assert.Empty(t, nextStep())
 }
+
+func TestReplayPrintsNoSecret(t *testing.T) {
+	const acl = `"id":"AAAAAAAAAAAAAAAAAAAAAQ"`
+	records := []struct{ kind, data, want string }{
+		{"CONFIG", `"resourceType":4,"resourceName":"1","name":"ssl.key.password","value":"SECRET"`, "change configuration ssl.key.password of broker 1"},
+		{"USER_SCRAM_CREDENTIAL", `"name":"ann","mechanism":1,"salt":"SECRET","storedKey":"SECRET","serverKey":"SECRET"`, "set the SCRAM credential of ann"},
+		{"DELEGATION_TOKEN", `"owner":"User:ann","tokenId":"SECRET"`, "issue or renew a delegation token of User:ann"},
+		{"ACCESS_CONTROL_ENTRY", acl + `,"resourceType":6,"resourceName":"SECRET","principal":"User:bob"`, "add an ACL on a delegation token"},
+		{"REMOVE_ACCESS_CONTROL_ENTRY", acl, "remove an ACL on a delegation token"},
+		{"ACCESS_CONTROL_ENTRY", acl + `,"resourceType":2,"resourceName":"orders","principal":"User:bob"`, "add an ACL for User:bob on topic orders"},
+		{"REMOVE_ACCESS_CONTROL_ENTRY", acl, "remove an ACL of User:bob on topic orders"},
+		{"REMOVE_DELEGATION_TOKEN", `"tokenId":"SECRET"`, "remove a delegation token of User:ann"},
+		{"REMOVE_DELEGATION_TOKEN", `"tokenId":"SECRET"`, "remove a delegation token"},
+	}
+	const batch = "baseOffset: %d lastOffset: %[1]d count: 1 partitionLeaderEpoch: 1 isControl: %t crc: 1 isvalid: true"
+	lines := []string{
+		"Dumping __cluster_metadata-0/00000000000000000000.log", "Log starting offset: 0",
+		fmt.Sprintf(batch, 0, true), "| offset: 0 controlType: LEADER_CHANGE(2)",
+	}
+	for i, r := range records {
+		lines = append(lines, fmt.Sprintf(batch, i+1, false), fmt.Sprintf(`| offset: %d payload: {"type":"%s_RECORD","version":0,"data":{%s}}`, i+1, r.kind, r.data))
+	}
+	rows := replayed(t, fileOfLines(t, lines...))
+	for i, r := range records {
+		assert.Contains(t, rows, fmt.Sprintf("offset %d: %s", i+1, r.want))
+	}
+	assert.NotContains(t, rows, "SECRET")
+}
+
+func TestReplayShowsNoValueOfAFormerTerm(t *testing.T) {
+	const request = `"event":"HandleRequestVoteRequest","epoch":2,"from":1,"candidateEpoch":2,"voteGranted":true}`
+	rows := replayed(t, fileOfLines(t,
+		`{"tracecheck":1,"voters":["1","2","3"],"wholeRun":true}`,
+		`{"nodeId":1,"event":"Timeout","epoch":1}`,
+		`{"nodeId":2,"event":"HandleRequestVoteRequest","epoch":1,"from":1,"candidateEpoch":1,"voteGranted":true}`,
+		`{"nodeId":3,"event":"HandleRequestVoteRequest","epoch":1,"from":1,"candidateEpoch":1,"voteGranted":true}`,
+		`{"nodeId":1,"event":"Timeout","epoch":2}`,
+		`{"nodeId":2,"event":"UpdateTerm","epoch":2}`,
+		`{"nodeId":2,`+request,
+		`{"nodeId":3,`+request,
+	))
+	assert.NotRegexp(t, `\n7 .*term 1 → 2`, rows)
+	assert.Regexp(t, `\n8 .*term 1 → 2`, rows)
+
+	rows = replayed(t, fileOfLines(t,
+		`{"tracecheck":1,"voters":["1","2","3"],"wholeRun":true}`,
+		`{"nodeId":1,"event":"Timeout","epoch":1,"votedFor":1}`,
+		`{"nodeId":1,"event":"RequestVote","epoch":1,"to":2,"candidateEpoch":1}`,
+		`{"nodeId":2,"event":"Timeout","epoch":1}`,
+		`{"nodeId":2,"event":"Timeout","epoch":2}`,
+		`{"nodeId":1,"event":"HandleRequestVoteResponse","epoch":2,"from":2,"responseEpoch":2,"voteGranted":false}`,
+		`{"nodeId":1,"event":"HandleRequestVoteRequest","epoch":2,"from":2,"candidateEpoch":2,"voteGranted":true}`,
+	))
+	assert.Regexp(t, `\n7 .*votedFor 2`, rows, "line 6 may have ended the term of its own vote")
+}

@@ -32,6 +32,7 @@ type describer struct {
 	groups map[uint32]*spec.Group
 	books  map[uint32]*spec.Book
 	shown  map[serverKey]spec.StateFields // the variables on the last line of each server
+	behind map[serverKey]bool             // that line has entered a term, and its adapter has put the step off
 
 	snapshots map[spec.ID]logPlace // where the last one of each replica of Kafka ends
 
@@ -47,7 +48,7 @@ type serverKey struct {
 func newDescriber(place func(spec.Ref) report.Position) *describer {
 	return &describer{
 		place: place, groups: map[uint32]*spec.Group{}, books: map[uint32]*spec.Book{},
-		shown: map[serverKey]spec.StateFields{}, snapshots: map[spec.ID]logPlace{},
+		shown: map[serverKey]spec.StateFields{}, behind: map[serverKey]bool{}, snapshots: map[spec.ID]logPlace{},
 	}
 }
 
@@ -105,7 +106,11 @@ func (d *describer) endLine() {
 	key := serverKey{s.Group, s.Server}
 	l.was.Certain |= d.shown[key]
 	d.shown[key] = l.shows()
+	if d.behind[key] {
+		l.was.Certain &^= spec.HasRole | spec.HasTerm | spec.HasVote
+	}
 	l.describe(&s, d.books[s.Group])
+	d.behind[key] = s.Action == "UpdateTerm" && l.shows()&spec.HasTerm == 0
 	d.line = raftLine{actions: l.actions[:0]}
 	d.take(s)
 }

@@ -24,8 +24,16 @@ var verbs = map[metadata.Type]string{
 	metadata.ZkMigrationState: "set the state of the migration from ZooKeeper",
 }
 
+var aclsOnTokens = map[metadata.Type]string{
+	metadata.ACL: "add an ACL on a delegation token", metadata.RemoveACL: "remove an ACL on a delegation token",
+}
+
 // subjectOf returns "create topic ledger". topic is the name of the record's topic, if it has one.
 func subjectOf(r *metadata.Record, topic string) string {
+	const tokenResource = 6 // its name is the token's id
+	if subject := aclsOnTokens[r.Type]; subject != "" && r.ResourceType == tokenResource {
+		return subject
+	}
 	return join(" ", cmp.Or(verbs[r.Type], r.Type.String()), objectOf(r, topic))
 }
 
