@@ -31,7 +31,7 @@ var ageFast = map[string]string{
 // aged ages a cluster under load, and checks a copy of its disks after each change. Then it tears a transaction in a
 // partition that has moved.
 func aged(t *testing.T, r Release, c *checker) {
-	folder := play(t, func(folder string) error { return PlayPair(r, folder, Options{Settings: ageFast}, (*Pair).age) })
+	folder := c.playBrokers(t, r, func(folder string) error { return PlayPair(r, folder, Options{Settings: ageFast}, (*Pair).age) })
 	ages, _ := filepath.Glob(filepath.Join(folder, "age-*"))
 	for _, age := range append(ages, folder) {
 		c.healthy(t, age, "node?/data").verified(t, "R01 E05")

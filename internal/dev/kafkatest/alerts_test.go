@@ -17,7 +17,7 @@ import (
 // alerts follows a pair with a real Prometheus: through a rolling restart, an unclean election, and the return of the broker
 // that had the only copy. Before that return, the disks and the running quorum must name the broker too.
 func alerts(t *testing.T, r Release, c *checker) {
-	play(t, func(folder string) error {
+	c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, Options{}, func(p *Pair) error {
 			controller := p.Controllers[0]
 			m := alerttest.Start(t, c.binary, "../../..",

@@ -14,9 +14,9 @@ import (
 
 // unclean plays an unclean election. Logs, disks and the producers' output must all show the same 30 records.
 func unclean(t *testing.T, r Release, c *checker) {
-	folder := play(t, func(folder string) error { return PlayPair(r, folder, Options{}, (*Pair).Unclean) })
+	folder := c.playBrokers(t, r, func(folder string) error { return PlayPair(r, folder, Options{}, (*Pair).Unclean) })
 	c.healthy(t, folder, "dump.txt")
-	c.holdPairToDisks(t, r, folder)
+	c.holdPartitionsToDisk(t, folder)
 	if got := c.healthy(t, folder, "node?/data"); len(got.Data.Losses) > 0 {
 		t.Errorf("the disks agree again, but got %+v", got.Data.Losses)
 	}
@@ -37,7 +37,7 @@ func unclean(t *testing.T, r Release, c *checker) {
 // failover kills a leader, a coordinator and members of groups under load. Every source must be free of violations,
 // and the account must have exactly the records that the clients miss.
 func failover(t *testing.T, r Release, c *checker, o Options, protocols ...string) {
-	folder := play(t, func(folder string) error {
+	folder := c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, o, func(p *Pair) error {
 			return p.Failover(protocols, func() error {
 				url := "kafka://" + p.Brokers() + "?topics=txn,idem&keep=" + p.file("live")
@@ -49,6 +49,7 @@ func failover(t *testing.T, r Release, c *checker, o Options, protocols ...strin
 			})
 		})
 	})
+	c.holdPartitionsToDisk(t, folder)
 	rules := "X02 X04 E02 G02"
 	if slices.Contains(protocols, "consumer") {
 		rules += " G01"

@@ -56,21 +56,35 @@ func (c *checker) holdDumpsToDisks(t *testing.T, folder string) {
 	}
 }
 
-// holdPairToDisks is [checker.holdDumpsToDisks] for the recording of a pair, which also has a dump of the partitions of broker 3.
-func (c *checker) holdPairToDisks(t *testing.T, r Release, folder string) {
+// playBrokers is [play] for a scenario that leaves the folders of its nodes as they were. It holds their dumps to their disks.
+func (c *checker) playBrokers(t *testing.T, r Release, scenario func(folder string) error) string {
+	t.Helper()
+	folder := play(t, scenario)
+	c.holdNodesToDisks(t, r, folder)
+	return folder
+}
+
+// holdNodesToDisks dumps the metadata log of each node that still has one, for [checker.holdDumpsToDisks].
+func (c *checker) holdNodesToDisks(t *testing.T, r Release, folder string) {
 	t.Helper()
 	copies := t.TempDir()
 	commands, err := NewCommands(r, copies)
 	must(t, err)
 	defer commands.Close()
 	tools := &Cluster{release: r, commands: commands}
-	for _, node := range []string{"node1", "node2", "node3"} {
-		to := filepath.Join(copies, node)
-		must(t, os.CopyFS(to, os.DirFS(filepath.Join(folder, node, "data"))))
+	logs, _ := filepath.Glob(filepath.Join(folder, "node*/data", metadataFolder)) // the pattern is valid
+	for _, log := range logs {
+		node := &Node{Folder: filepath.Join(log, "../..")}
+		to := filepath.Join(copies, filepath.Base(node.Folder))
+		must(t, node.copyData(to))
 		must(t, tools.dump(filepath.Join(to, metadataFolder), filepath.Join(to, "dump.txt")))
 	}
 	c.holdDumpsToDisks(t, copies)
+}
 
+// holdPartitionsToDisk demands that the dump of the partitions of a pair's broker 3 gets the verdict of its disk.
+func (c *checker) holdPartitionsToDisk(t *testing.T, folder string) {
+	t.Helper()
 	dump := filepath.Join(folder, "dump.txt")
 	_, want := c.answer("", filepath.Join(folder, "node3/data"))
 	for _, path := range []string{dump, "-"} {

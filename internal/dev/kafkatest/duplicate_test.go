@@ -11,7 +11,7 @@ import (
 
 // duplicateID starts a second, freshly formatted broker with the node.id of broker 2. The controller refuses it, and should change nothing.
 func duplicateID(t *testing.T, r Release, c *checker) {
-	play(t, func(folder string) error {
+	c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, Options{Static: r.reload4j()}, func(p *Pair) error {
 			o := &outage{Pair: p, checker: c}
 			twin := p.newNode(2)

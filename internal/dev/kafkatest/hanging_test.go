@@ -18,7 +18,7 @@ import (
 // coordinator does not know about. Checking the running cluster must find it.
 func hanging(t *testing.T, r Release, c *checker) {
 	unguarded := Options{Settings: map[string]string{"transaction.partition.verification.enable": "false"}}
-	folder := play(t, func(folder string) error {
+	folder := c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, unguarded, func(p *Pair) error {
 			return steps(p.create("orders", 1), func() error { return ask(p.Two, "a late write", lateWrite) }, func() error {
 				out, _ := exec.Command(c.binary, "check", "kafka://"+p.Brokers()).CombinedOutput()

@@ -82,7 +82,7 @@ func TestKafka(t *testing.T) {
 		run("lost-quorum", func(t *testing.T) { lostQuorum(t, r, checker) })
 		run("writes", func(t *testing.T) { healthAndWrites(t, r, checker) })
 		run("duplicate-id", func(t *testing.T) { duplicateID(t, r, checker) })
-		run("rescue", func(t *testing.T) { rescue(t, r) })
+		run("rescue", func(t *testing.T) { rescue(t, r, checker) })
 		run("retained", func(t *testing.T) { retained(t, r, checker) })
 		run("alerts", func(t *testing.T) { alerts(t, r, checker) })
 		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview

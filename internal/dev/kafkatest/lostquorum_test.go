@@ -51,7 +51,7 @@ func lostQuorum(t *testing.T, r Release, c *checker) {
 }
 
 func playBlackout(t *testing.T, r Release, c *checker, happens func(*blackout) error) {
-	play(t, func(folder string) error {
+	c.playBrokers(t, r, func(folder string) error {
 		cluster, err := newCombined(r, folder, combinedState{static: r.reload4j()})
 		if err != nil {
 			return err

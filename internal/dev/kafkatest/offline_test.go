@@ -25,7 +25,7 @@ type outage struct {
 // offline plays that, with a snapshot every three seconds. At each stage the address must tell what the leader's disk does.
 func offline(t *testing.T, r Release, c *checker) {
 	options := Options{Static: r.reload4j(), Settings: map[string]string{"metadata.log.max.snapshot.interval.ms": "3000"}}
-	play(t, func(folder string) error {
+	c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, options, func(p *Pair) error {
 			o := &outage{Pair: p, checker: c}
 			return steps(o.failDirectory, o.shutDown, o.crash)

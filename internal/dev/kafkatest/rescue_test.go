@@ -27,8 +27,8 @@ type rescuer struct {
 }
 
 // rescue follows "Get records out of the copy" in docs/kafka.md.
-func rescue(t *testing.T, r Release) {
-	play(t, func(folder string) error {
+func rescue(t *testing.T, r Release, check *checker) {
+	check.playBrokers(t, r, func(folder string) error {
 		c, err := newStandalone(r, folder)
 		if err != nil {
 			return err

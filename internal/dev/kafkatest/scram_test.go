@@ -11,7 +11,7 @@ import (
 func lostLogin(t *testing.T, r Release, c *checker) {
 	const module = "org.apache.kafka.common.security.scram.ScramLoginModule required"
 	login := tempFile(t, "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", "sasl.jaas.config="+module+` username="app3" password="secret";`)
-	folder := play(t, func(folder string) error {
+	folder := c.playBrokers(t, r, func(folder string) error {
 		cluster, err := newStandalone(r, folder)
 		if err != nil {
 			return err

@@ -24,7 +24,7 @@ type trio struct {
 }
 
 func playTrio(t *testing.T, r Release, c *checker, settings map[string]string, happens func(*trio) error) {
-	play(t, func(folder string) error {
+	c.playBrokers(t, r, func(folder string) error {
 		return PlayPair(r, folder, Options{Static: r.reload4j(), Settings: settings}, func(p *Pair) error {
 			four := p.newNode(4)
 			defer four.Kill()
