@@ -94,6 +94,17 @@ func TestAHostKeepsItsOlderSegments(t *testing.T) {
 	assert.Equal(t, replay.Conforms, pipedDumps(c, a, b, c).Summary.Verdict)
 }
 
+// TestHostsWithoutCommonOffsets: in one pipe, they print the same text as one node that lacks a segment.
+func TestHostsWithoutCommonOffsets(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	stale, purged := all[0], all[2]+all[3]
+	piped := pipedDumps(stale, purged)
+	assert.Equal(t, replay.Inconclusive, piped.Summary.Verdict)
+	assert.Contains(t, fmt.Sprint(piped.Left), "give each its own file")
+	files := []inputtest.File{{Name: "host1.txt", Text: []byte(stale)}, {Name: "host2.txt", Text: []byte(purged)}}
+	assert.Equal(t, []replay.Verdict{replay.Conforms}, verdictsOf(reportsOn(t, files, nil)))
+}
+
 func TestASegmentThatIsDumpedAgain(t *testing.T) {
 	lost := dumpedSections(t, "lost-topic")
 	leader, deposed := lost[0], lost[1]
@@ -156,6 +167,17 @@ func TestAMissingSegmentIsDamage(t *testing.T) {
 		assert.Equal(t, 3, r.ExitCode())
 		assert.Contains(t, r.Findings[0].Message, "ledger-0 has no segment")
 	})
+	for _, aside := range []string{"stray", "future"} {
+		t.Run("not of a "+aside+" log", func(t *testing.T) {
+			lostTopic(t)
+			folder := "node10/ledger-0.831d10498ef442b6aed9475a4109e197-" + aside
+			require.NoError(t, os.CopyFS(folder, os.DirFS("node10/ledger-0")))
+			require.NoError(t, os.Remove(folder+"/00000000000000000000.log"))
+			require.NoError(t, os.WriteFile(folder+"/leader-epoch-checkpoint", []byte("0\n1\n0 0\n"), 0o600))
+			assert.Equal(t, 0, onlyReport(t, "node10").ExitCode())
+			assert.NotEqual(t, 0, onlyReport(t, folder).ExitCode(), "by itself, it has nothing that could pass")
+		})
+	}
 	t.Run("not if the partition was not copied", func(t *testing.T) {
 		remove(t, "node10/ledger-0")
 		assert.Equal(t, 0, onlyReport(t, "node10").ExitCode())

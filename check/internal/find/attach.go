@@ -102,10 +102,10 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 }
 
 // withoutSegments returns the damage if a partition has had records, by the checkpoints of its disk, and has no segment. Whatever a
-// broker deletes, it keeps an active one.
+// broker deletes, it keeps an active one. A future or stray log is no replica, so an operator may clear it.
 func withoutSegments(partitions []*logdir.Partition) (left assume.Omissions) {
 	for _, p := range partitions {
-		if len(p.Segments) > 0 || p.Dir.Address != "" {
+		if len(p.Segments) > 0 || p.Dir.Address != "" || kafka.IsAside(p.Path) {
 			continue
 		}
 		hadSegment := p.Dir.High[p.Name] > 0

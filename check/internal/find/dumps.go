@@ -79,7 +79,8 @@ func (p printed) trace() *Trace {
 		if p.sections.HasSnapshotOf(to) { // the first segments may have been dumped earlier, or on another host
 			reason = assume.Unchecked
 		}
-		t.Cluster.Left.Add(reason, fmt.Sprintf("%s: offsets %d to %d are missing between two segments; dump all segments of the node", t.Path, from, to-1))
+		const remedy = "dump all segments of the node, or, if these are two nodes, give each its own file"
+		t.Cluster.Left.Add(reason, fmt.Sprintf("%s: offsets %d to %d are missing between two segments; %s", t.Path, from, to-1, remedy))
 	}
 	isStranger := func(r dumps.Replica) bool { return r[0].Dir == replicas[0][0].Dir && !r.IsRelated(replicas[0]) }
 	if len(replicas) > 1 && p.cluster == "" && slices.ContainsFunc(replicas[1:], isStranger) {
