@@ -144,6 +144,10 @@ func TestPiecesThatDoNotAdjoin(t *testing.T) {
 	assert.Equal(t, []replay.Verdict{replay.Conforms}, verdictAfterADay("crash", 100))
 	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictAfterADay("mutant-hardstate-lost", -1))
 	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictAfterADay("mutant-hardstate-lost", 0))
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictAfterADay("mutant-wrong-prev-term", 0))
+
+	// These are parts of two correct runs of etcd's raft, with synthetic times. In both, server 1 leads term 4.
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOf(reportsOn(t, unpackedFiles(t, "testdata/two-runs/*"), nil)))
 }
 
 // TestKubeletsNumbers has synthetic lines. 10.log is the life after 9.log, and each life may be rotated.

@@ -141,7 +141,8 @@ func (p *Part) weigh() judge.Part {
 }
 
 func claimOf(f *report.Finding, basis assume.Basis) judge.Claim {
-	ofEntries := f.Rule.Invariant() && f.Rule.Needs&spec.ShowsLastIndex != 0
+	ofEntries := f.Rule.Invariant() && f.Rule.Needs&spec.ShowsLastIndex != 0 ||
+		f.Rule == spec.SendsOwnLog && f.After // uncited lines give a leader's entries their terms, and it has already contradicted some
 	return judge.Claim{Is: judge.Verdict(f.Verdict()), Lines: basis.Cite(Lines(&f.Breach)...), Local: f.RestsOn, OfEntries: ofEntries}
 }
 
