@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The recordings are of real etcd. The lines that the tests add are synthetic.
+// The recordings are of real etcd and Vault. The lines that the tests add are synthetic.
 
 func healthAfter(t *testing.T, log file, more ...string) health.Word {
 	log.lines = slices.Concat(log.lines, more)
@@ -31,6 +31,22 @@ func TestAStartIsNoReturn(t *testing.T) {
 	require.Equal(t, health.Unknown, healthAfter(t, pods))
 	require.Equal(t, health.Unknown, healthAfter(t, pods, starts, connects))
 	require.Equal(t, health.Works, healthAfter(t, pods, starts, connects, follows))
+}
+
+// TestAStartEndsNoOutage: the servers of a real Vault have restarted, and elect their next leader 7 s after these lines.
+func TestAStartEndsNoOutage(t *testing.T) {
+	var logs []file
+	for _, server := range []string{"n1", "n2", "n3"} {
+		logs = append(logs, read(t, "testdata/present/restarted-vault/"+server+".log.gz"))
+	}
+	require.Equal(t, health.Down, reportsOn(t, logs)[0].Health.Word())
+
+	logs[1].lines = append(logs[1].lines,
+		`2026-12-25T21:46:26.762Z [INFO]  storage.raft: entering candidate state: node="Node at 127.0.0.12:8201 [Candidate]" term=4`,
+		`2026-12-25T21:46:26.931Z [INFO]  storage.raft: election won: term=4 tally=2`,
+		`2026-12-25T21:46:26.931Z [INFO]  storage.raft: entering leader state: leader="Node at 127.0.0.12:8201 [Leader]"`,
+	)
+	require.Equal(t, health.Unknown, reportsOn(t, logs)[0].Health.Word(), "nobody is seen to follow")
 }
 
 func TestAMessageEndsAnAbsenceOnceTheComplaintsStop(t *testing.T) {

@@ -88,7 +88,8 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 		return true
 	}
 	if c.complains() {
-		return !c.hasOnlyStarted(s)
+		// Without a leader there is nobody to follow, and its log shows that it does not lead unseen.
+		return now.Leaderless.Known() || !c.hasOnlyStarted(s)
 	}
 	contact := s.contact()
 	if s.FollowedTerm >= now.Term {
