@@ -124,7 +124,8 @@ func (m *Machine) prepareGrant(s *server, msg *Message) grant {
 	g.request = s.received.fromCandidates.last(RequestVoteRequest, msg.To, msg.Term)
 
 	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
-	unasked := g.request == nil && s.role.possible.has(Candidate)
+	mayArriveLate := m.missing.impliedMessages && s.campaigns.lastTerm == msg.Term // after its election is decided
+	unasked := g.request == nil && (s.role.possible.has(Candidate) || mayArriveLate)
 	repeated := s.vote.may(s.id) && (g.request == nil || !m.mayGrant(s, g.request))
 	if msg.To == s.id && (unasked || repeated) {
 		return g

@@ -151,7 +151,8 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 // it may be from before the crash, and that index leaves c. Only such a line, or a known habit, excuses a leader.
 func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
-	if n := c.CommitIndex; n != 0 && n == d.s.commit && n <= c.LastIndex {
+	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
+	if n := c.CommitIndex; n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
 		d.excuse(c, spec.HasCommit)
 	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
 		return true
