@@ -64,9 +64,10 @@ func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
 	return hash
 }
 
-// isText reports whether a value is a string that is neither a time nor a count, as that of "createdBy" is.
+// isText reports whether a value is a string that is no flag, time or count, as that of "createdBy" is.
 func isText(v gjson.Result) bool {
-	return v.Type == gjson.String && strings.IndexAny(v.Str, "0123456789") != 0 && !strings.Contains(v.Str, ":")
+	isFlag := slices.Contains([]string{"true", "false"}, strings.ToLower(v.Str))
+	return v.Type == gjson.String && !isFlag && strings.IndexAny(v.Str, "0123456789") != 0 && !strings.Contains(v.Str, ":")
 }
 
 // addVariants finds the keys that may say all by their names, as in {"id":1,"lock":{}}. No hash has them, since an empty field
