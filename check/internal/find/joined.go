@@ -1,6 +1,7 @@
 package find
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -19,12 +20,13 @@ import (
 )
 
 // maySplit reports whether to look for several logs in a file. Even if logs are to stay separate, an export is taken
-// apart, or its lines would lose their origins.
+// apart, or its lines would lose their origins. So is a recording, since a test runner's prefix may look like an origin.
 func (o *Options) maySplit(src *ingest.Source) bool {
+	isHeader := func(line []byte) bool { return bytes.Contains(line, []byte(`"tracecheck":`)) }
 	switch {
 	case o.Fields != ingest.Fields{}:
 		return true
-	case o.Separate && (o.Verbatim || src.Form() == ""):
+	case o.Separate && (o.Verbatim || src.Form() == "" && !slices.ContainsFunc(src.Head(headLines), isHeader)):
 		return false
 	}
 	return src.NamesOrigins()

@@ -38,7 +38,7 @@ type Cluster struct {
 // [Read] has.
 func Group(logs []*Log) Roster {
 	r := sortOut(logs)
-	in := newInput(r.Clusters)
+	in, lone := newInput(r.Clusters), loneHeader(r.Clusters)
 	for i := range r.Clusters {
 		c := &r.Clusters[i]
 		measureClocks(c.Servers)
@@ -47,7 +47,7 @@ func Group(logs []*Log) Roster {
 			c.Left = append(c.Left, s.omissions(logs)...)
 			c.Assumed = slices.Concat(c.Assumed, s.guessOfPieces(logs), s.guessesOfPauses())
 		}
-		c.Left = append(c.Left, c.blanks(r.Unread)...)
+		c.Left = slices.Concat(c.Left, c.blanks(r.Unread), c.unappliedHeader(lone))
 		c.Assumed = append(c.Assumed, c.otherNames()...)
 		c.Assumed = append(c.Assumed, c.identify(c.emptyBeside(r.Unread))...)
 	}

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"path/filepath"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -79,6 +80,31 @@ func (s *Server) goesOnIn(next *Server) bool {
 // sharesRunWith reports whether the servers of one file go on in another.
 func (s *Server) sharesRunWith(next *Server) bool {
 	return s.sum.Mixed() && next.sum.Mixed() && seam{log: s, next: next}.keepsRun()
+}
+
+// loneHeader returns a log that has a header and no step, or nil. Beside a recording with steps, it is only that of an idle test or server.
+func loneHeader(clusters []Cluster) (lone *Log) {
+	for _, c := range clusters {
+		for _, s := range c.Servers {
+			if s.isRecording() && s.sum.steps > 0 {
+				return nil
+			} else if s.Logs[0].opening.hasHeader {
+				lone = s.Logs[0]
+			}
+		}
+	}
+	return lone
+}
+
+// unappliedHeader keeps a program's own lines from passing beside a lone header, since their author expects that majorities are counted.
+// To apply it would be a guess that can accuse.
+func (c *Cluster) unappliedHeader(lone *Log) (left assume.Omissions) {
+	s := c.Servers[0]
+	isOwnFormat := slices.Contains([]string{"json", "rpc", "native"}, s.system())
+	if lone != nil && isOwnFormat && !s.isRecording() && isWithin(s.path(), filepath.Dir(lone.Path)) {
+		left.Add(assume.Unchecked, "the header in "+lone.Label()+" stands alone, and was not applied; let each process write it before its first line")
+	}
+	return left
 }
 
 // guessOfPieces returns the guess on which the findings of a recording, or of any log of several servers, rest if a piece in its middle is missing.

@@ -80,7 +80,8 @@ func cutBeforeObject(l *Line) bool {
 
 // objectStart returns where the first JSON object of a line begins, or 0 if no words stand before it.
 func objectStart(line []byte) int {
-	if bytes.HasPrefix(bytes.TrimLeft(line, " \t[,"), []byte("{")) {
+	inner, hasBrace := bytes.CutPrefix(bytes.TrimLeft(line, " \t[,"), []byte("{"))
+	if hasBrace && bytes.HasPrefix(bytes.TrimSpace(inner), []byte(`"`)) { // a logger's context, such as {test=x}, is no object
 		return 0
 	}
 	return max(0, bytes.Index(line, []byte(`{"`)))
