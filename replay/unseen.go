@@ -21,6 +21,7 @@ type Unseen struct {
 	voters   string   // the --voters flag to advise, or "" if the voters are known
 	hasCalls bool     // RPCs are recorded too
 	hasGaps  bool     // --whole-run must not be advised
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	aloneMark
 }
 

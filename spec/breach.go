@@ -44,6 +44,7 @@ type Breach struct {
 	// LinesMissing: a message arrived without a send, and the line of the send could have been lost unnoticed.
 	LinesMissing bool
 
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	lossMark
 }
 

@@ -143,6 +143,7 @@ type Disk struct {
 	someVoter bool  // it has no member id, but the logs show that its member is one of the voters
 	whole     *Disk // the disk of which this is what can be salvaged; usually nil
 
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	replacedLog
 }
 

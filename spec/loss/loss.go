@@ -48,6 +48,7 @@ type Account struct {
 	Clients   *Clients   // nil without histories
 	Unknown   []string   // open questions, and which files would answer them
 
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	keptLogs
 }
 
@@ -68,6 +69,7 @@ type Election struct {
 	Ref     spec.Ref // the first line that shows it
 	Time    string   // as that line prints it; empty if it has none
 
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	newDiskMark
 }
 
