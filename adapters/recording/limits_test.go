@@ -31,6 +31,11 @@ var excusesAndLimits = []struct{ name, profile, start, legal, faulty, rule strin
 	{"a later entry sets earlier voters", "", addsD + "c follower 1 - 1 abcd 1 1=abcd; a leader 1 a 2 abcd 1 1=abcd;",
 		"a leader 1 a 2 abc 1 1=abcd 1=abc; b follower 1 a 2 abc 1 1=abcd; b follower 1 a 2 abc 1 1=abcd 1=abc",
 		"b follower 1 a 2 abc 1 1=abcd", "M05"},
+	{"the log has the same voters twice", "", addsD + "c follower 1 - 1 abcd 1 1=abcd; a leader 1 a 2 abc 1 1=abcd 1=abc; c follower 1 - 2 abc 1 1=abcd 1=abc;" +
+		"a leader 1 a 3 abc 1 1=abcd 1=abc; a leader 1 a 3 abcd 1 1=abcd 1=abc 1=abcd;",
+		"b follower 1 a 3 abc 1 1=abcd 1=abc 1=abcd",
+		"b follower 1 a 3 abcd 1 1=abcd 1=abc 1=abcd; c follower 1 - 3 abcd 1 1=abcd 1=abc 1=abcd; a leader 1 a 4 abcd 1 1=abcd 1=abc 1=abcd;" +
+			"a leader 1 a 4 abc 1 1=abcd 1=abc 1=abcd", "M05"},
 	{"the entry of the voters is lost", "", aLeads + "a leader 1 a 1 abcd 1 1=abcd; b candidate 2 b 0 abc 1; c follower 2 b 0 abc; b leader 2 b 0 abc 1 2;",
 		"a follower 2 - 1 abc 1 2", "a follower 2 - 1 abc 1 1=abcd", "M05"},
 	{"the log is applied again after a restart", "configOnApply", applied + "b follower 1 a 2 abcd 1 1=abcd;",
