@@ -32,11 +32,11 @@ func (m *Machine) checkVotersHaveSource(s *server, c *State) {
 		return
 	}
 	// An entry that no line shows may have set them. It comes after those that the previous state had to use.
-	used := max(s.votersInUse.upTo, m.bootstrapEnd)
+	used := s.votersInUse.upTo
 	if last := m.trail(s.votersInUse.config).unshownEntry; last.Term == c.CurrentTerm { // a later leader may have replaced that one
 		used = max(used, last.Index)
 	}
-	if m.lastUnshownEntry(c) > used {
+	if m.lastUnshownEntry(c) > max(used, m.bootstrapEnd) {
 		m.trail(c.Config).unshownEntry = Entry{Index: used + 1, Term: c.CurrentTerm}
 		return
 	}

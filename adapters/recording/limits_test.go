@@ -87,6 +87,9 @@ func TestUnshownEntrySetsVoters(t *testing.T) {
 	const twoChanges = aLeads + "a leader 1 a 1 ab 1; a leader 1 a 1 a 1"
 	assert.Empty(t, brokenRules(t, "", twoChanges+" 1", true))
 	assert.Contains(t, brokenRules(t, "", twoChanges, true), "M05", "one entry cannot hold both")
+
+	const bootstrapped = "a follower 1 - 3 abc 1 1 1; b follower 1 - 3 - 1 1 1; a candidate 2 a 3 abc 1 1 1; b follower 2 a 3 - 1 1 1; a leader 2 a 3 abc 1 1 1 2;"
+	assert.Empty(t, brokenRules(t, "configOnApply", bootstrapped+"b follower 2 a 3 a 1 1 1; b follower 2 a 3 ab 1 1 1", true), "it applies its first entries late")
 	assert.Contains(t, brokenRules(t, "", "a candidate 1 a 0 abc; b follower 1 a 0 abc; a leader 1 a 0 abcd", true), "M05", "there is no entry")
 }
 
