@@ -15,7 +15,12 @@ type timed []timedLine
 type timedLine struct {
 	time  float64 // see [clock.instant]
 	state uint64  // see [line.hashOfValues]; 0 for a restart
+
+	progress [3]uint64 // see [progressOf]
 }
+
+// progressOf returns the values of a state that only grow, if they are compared in this order.
+func progressOf(s *spec.State) [3]uint64 { return [3]uint64{s.CurrentTerm, s.LastTerm, s.LastIndex} }
 
 const maxTimed = 256
 
@@ -32,9 +37,11 @@ func (r *stateReader) compareTime() {
 	if !r.has(keyTime) {
 		return
 	}
-	lines, line := r.s.timed, timedLine{r.clock.instant(r.text(keyTime)), r.hashOfValues()}
-	mayBeForgotten := len(lines) == maxTimed && line.time <= lines[0].time
-	if lines.isAfter(line) && (mayBeForgotten || slices.Contains(lines, line)) {
+	lines, line := r.s.timed, timedLine{r.clock.instant(r.text(keyTime)), r.hashOfValues(), progressOf(&r.a.After)}
+	mayBeForgotten := len(lines) == maxTimed && line.time <= lines[0].time &&
+		slices.Compare(line.progress[:], lines[0].progress[:]) <= 0 // otherwise it is new, and only its clock has gone back
+	isSame := func(old timedLine) bool { return old.time == line.time && old.state == line.state }
+	if lines.isAfter(line) && (mayBeForgotten || slices.ContainsFunc(lines, isSame)) {
 		r.a.Flags |= spec.Undated
 	}
 	r.s.timed.add(line)
