@@ -33,6 +33,21 @@ func TestPassSaysWhatItCovers(t *testing.T) {
 	require.Contains(t, out.String(), "\n  not checked  their data (that needs their disks)\n")
 }
 
+func TestSummaryWrapsOnlyOnTerminal(t *testing.T) {
+	summary := func(width int) string {
+		var out strings.Builder
+		require.NoError(t, Summary(&out, passWith(dataChecked), TextOptions{Width: width, Verbose: true}))
+		account, _, _ := strings.Cut(out.String(), "┌") // tables do not wrap
+		return account
+	}
+	inFile, onTerminal := summary(0), summary(60)
+	require.Contains(t, inFile, "9 read = 9 checked + 0 ignored + 0 unrecognised + 0 damaged\n")
+	require.Equal(t, strings.Fields(inFile), strings.Fields(onTerminal))
+	for _, line := range strings.Split(onTerminal, "\n")[1:] { // the verdict stays on one line
+		require.LessOrEqual(t, len(line), 60, line)
+	}
+}
+
 func TestCheckedTopicStaysChecked(t *testing.T) {
 	for _, r := range []*Report{passWith(dataUnchecked, dataChecked), passWith(dataChecked, dataUnchecked)} {
 		require.Equal(t, []replay.Aspect{dataChecked}, r.aspects())

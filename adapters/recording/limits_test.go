@@ -81,6 +81,16 @@ func TestExcusesAndTheirLimits(t *testing.T) {
 	}
 }
 
+// Once the entry of the later voters is in use, it must not be taken for an earlier entry with the same voters.
+func TestVotersGoBackAfterLaterCommit(t *testing.T) {
+	const run = addsD + "a leader 1 a 1 abcd 1 1=abcd 1; b follower 1 a 1 abcd 1 1=abcd 1; c follower 1 - 1 abcd 1 1=abcd 1;" +
+		"a leader 1 a 3 abcd 1 1=abcd 1; b follower 1 a 3 abcd 1 1=abcd 1;"
+	assert.Empty(t, brokenRules(t, "commitMayFall", run+"b follower 1 a 1 abcd 1 1=abcd 1", false))
+	findings := findingsOf(t, "commitMayFall", run+"b follower 1 a 1 abc 1 1=abcd 1", false, false)
+	require.NotEmpty(t, findings)
+	assert.Contains(t, findings[0].Message, "went back from configuration {a b c d} to {a b c}")
+}
+
 func TestUnshownEntrySetsVoters(t *testing.T) {
 	assert.Empty(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", true))
 	assert.Contains(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", false), "M05", "all entries are shown")
