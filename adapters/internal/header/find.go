@@ -22,7 +22,7 @@ func IsInFlags(groups *spec.Groups) bool { return groups.WholeRun || groups.Vote
 // mark matches the key of a header, also within a quoted text or as Python prints it.
 var mark = lazy.MustCompile(`(?i)["']tracecheck\\*["'] *: *\d`)
 
-// In returns the header on a line, without the words of a test runner around it, and with its keys in their documented letter case.
+// In returns the header on a line, without what a test runner or a logger puts around it, and with its keys in their documented letter case.
 // If the line has one that cannot be taken out, the text is empty although it is seen.
 func In(line string) (text string, isSeen bool) {
 	if !strings.Contains(line, "heck") && !strings.Contains(line, "HECK") { // nearly every line ends here
@@ -32,11 +32,24 @@ func In(line string) (text string, isSeen bool) {
 		return "", false
 	}
 	start, end := max(0, strings.IndexByte(line, '{')), strings.LastIndexByte(line, '}')+1
-	if object := line[start:max(start, end)]; gjson.Valid(object) && names.IsHeader(gjson.Parse(object)) {
-		return respelt(gjson.Parse(object), keys), true
+	if object := line[start:max(start, end)]; gjson.Valid(object) {
+		if found := unwrap(gjson.Parse(object)); names.IsHeader(found) {
+			return respelt(found, keys), true
+		}
 	}
 	isDamaged := strings.HasPrefix(line, `{"`) && !gjson.Valid(line) // any reader reports that
 	return "", !isDamaged && mark().MatchString(line)
+}
+
+// unwrap returns the header that stands inside a logger's key, or else the line. It must name voters, since a list of versions may
+// have our name too.
+func unwrap(line gjson.Result) gjson.Result {
+	for _, v := range line.ForEach {
+		if names.IsHeader(v) && v.Get("voters").IsArray() {
+			return v
+		}
+	}
+	return line
 }
 
 // Unreadable is the outcome of a header that is seen, and cannot be taken out of its line.

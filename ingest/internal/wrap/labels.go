@@ -167,7 +167,8 @@ func (b *labeller) lineStart(text []byte) int {
 		}
 		words := b.split(text[:n])
 		isQuoted := bytes.Count(text[:n], []byte(`"`))%2 == 1 || bytes.Count(text[:n], []byte(`'`))%2 == 1
-		if isQuoted || slices.ContainsFunc(words, isLevel) && !hasLevel(text[n:]) {
+		isInObject := text[n] == '{' && bytes.Count(text[:n], []byte("{")) > bytes.Count(text[:n], []byte("}")) // a long one whose time comes late
+		if isQuoted || isInObject || slices.ContainsFunc(words, isLevel) && !hasLevel(text[n:]) {
 			return 0
 		}
 		if len(b.labelOf(words)) > 0 {

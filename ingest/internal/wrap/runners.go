@@ -2,6 +2,7 @@ package wrap
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -23,7 +24,8 @@ var (
 		}
 		label := labelBeforeObject(head[at])
 		sharesLabel := func(line []byte) bool { return hasRecord(line) && labelBeforeObject(line) == label }
-		if slices.ContainsFunc(head, sharesLabel) || hasUnknownOrder(head[at+1:], f) {
+		mayBeOrigin := slices.ContainsFunc(head, sharesLabel) && !namesThreads(head, label)
+		if mayBeOrigin || hasUnknownOrder(head[at+1:], f) {
 			return nil
 		}
 		return detectRunner(head, f)
@@ -36,6 +38,23 @@ var (
 func hasHeader(line []byte) bool { return bytes.Contains(line, []byte(`"tracecheck":`)) }
 
 func hasRecord(line []byte) bool { return bytes.Contains(line, []byte(`{"`)) && !hasHeader(line) }
+
+// namesThreads reports whether one server writes behind several labels. Tests that run in parallel may share the names of their
+// servers too, but each has a header behind its own label.
+func namesThreads(head [][]byte, labelOfHeader string) (hasSeveral bool) {
+	labels := map[string]string{} // by server
+	for _, line := range head {
+		label, object := labelBeforeObject(line), gjson.ParseBytes(line[objectStart(line):])
+		if hasHeader(line) && label != labelOfHeader {
+			return false
+		}
+		if server := cmp.Or(object.Get("server").Raw, object.Get("restart").Raw, object.Get("from").Raw); server != "" {
+			earlier, isKnown := labels[server]
+			labels[server], hasSeveral = label, hasSeveral || isKnown && earlier != label
+		}
+	}
+	return hasSeveral
+}
 
 // hasUnknownOrder reports whether a tool has joined the lines of several processes, and they have no times. It may print one process
 // after the other, so that a win would seem to come before its votes.
