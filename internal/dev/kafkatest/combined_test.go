@@ -52,10 +52,11 @@ func combinedSurvivors(t *testing.T, r Release, check *checker) {
 			q := &controllers{Cluster: c.Cluster, writtenBy: map[string]int{}}
 			state := badState{disks: [3]string{"current", "current", "current"}, damage: s.damage, due: "current", advice: "restart"}
 			err = steps(c.format, q.start(1, 2, 3), q.write(3), c.produce, q.shelve("current"),
-				func() error { return q.try(t, state, check.binary) }, c.consume)
+				func() error { return q.try(t, state, check) }, c.consume)
 			if err != nil {
 				t.Fatal(err)
 			}
+			check.holdClusterToDisks(t, c.Cluster)
 		})
 	}
 }

@@ -49,7 +49,8 @@ func (c *checker) holdDumpsToDisks(t *testing.T, folder string) {
 	for way, paths := range map[string][]string{"a file for each node": files, "a file for each segment": {pieces}, "one pipe": {"-"}} {
 		report, got := c.answer(piped, paths...)
 		namesLack := want != 0 && got == ofDumped && says(report, "which the dump lacks")
-		asks := got == 4 && says(report, "--cluster")
+		asks := want != 0 && got == 4 && says(report, "--cluster")
+		t.Logf("%s: the disks exit with %d, and their dumps with %d", way, want, got)
 		if got != want && !namesLack && !asks {
 			t.Errorf("%s: the disks exit with %d, the dumped files with %d, and their dumps with %d\n%s", way, want, ofDumped, got, report)
 		}
@@ -62,6 +63,15 @@ func (c *checker) playBrokers(t *testing.T, r Release, scenario func(folder stri
 	folder := play(t, scenario)
 	c.holdNodesToDisks(t, r, folder)
 	return folder
+}
+
+// holdClusterToDisks kills the nodes of a cluster, and holds their dumps to their disks.
+func (c *checker) holdClusterToDisks(t *testing.T, cluster *Cluster) {
+	t.Helper()
+	for _, n := range cluster.Nodes() {
+		n.Kill()
+	}
+	c.holdNodesToDisks(t, cluster.release, cluster.Folder)
 }
 
 // holdNodesToDisks dumps the metadata log of each node that still has one, for [checker.holdDumpsToDisks].

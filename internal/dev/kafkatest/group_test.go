@@ -60,6 +60,7 @@ func consumerGroup(t *testing.T, r Release, checker *checker) {
 		t.Errorf("V01 was told %d times", told)
 	}
 	killedBeforeRecognition(t, w, client, checker, url)
+	checker.holdClusterToDisks(t, c)
 }
 
 // killedBeforeRecognition ships a trace in the envelopes of Fluent Bit. A member saves the banner before it, and is killed. The

@@ -182,4 +182,5 @@ func retained(t *testing.T, r Release, c *checker) {
 	n.settings["metadata.max.retention.ms"] = "-1"
 	must(t, steps(do(n.Stop), n.configure, up(n)))
 	expectStart("*.log")
+	c.holdClusterToDisks(t, cluster)
 }

@@ -166,7 +166,8 @@ func (p *Pair) leaderOf(topic string) (leader *Node, err error) {
 func brokerCrashes(t *testing.T, r Release, c *checker) {
 	const kills = 10
 	o := Options{Settings: map[string]string{"default.replication.factor": "2"}}
-	must(t, PlayPair(r, t.TempDir(), o, func(p *Pair) error {
+	folder := t.TempDir()
+	must(t, PlayPair(r, folder, o, func(p *Pair) error {
 		must(t, steps(p.create("raft", 4), p.create("plain", 1), inSync(p.Two, 2)))
 		group := "kafka://" + p.Brokers() + "/raft?group=g&state=topic:raft-state&save=2s"
 		members := []*reader{follow(t, c, group), follow(t, c, group)}
@@ -199,6 +200,7 @@ func brokerCrashes(t *testing.T, r Release, c *checker) {
 		expectEachOnce(t, found, kills)
 		return nil
 	}))
+	c.holdNodesToDisks(t, r, folder)
 }
 
 // expectEachOnce holds that each faulty cluster has one V01, and no other cluster any finding.

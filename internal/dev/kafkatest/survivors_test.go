@@ -92,7 +92,7 @@ func survivors(t *testing.T, r Release, check *checker) {
 	}
 	for _, s := range badStates {
 		t.Run(s.name, func(t *testing.T) {
-			if err := q.try(t, s, check.binary); err != nil {
+			if err := q.try(t, s, check); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -109,13 +109,16 @@ type answer struct {
 	}
 }
 
-func (q *controllers) try(t *testing.T, s badState, program string) error {
+func (q *controllers) try(t *testing.T, s badState, check *checker) error {
 	folders, err := q.install(s)
 	if err != nil {
 		return err
 	}
+	if s.damage == nil { // kafka-dump-log gives up on some damage
+		check.holdClusterToDisks(t, q.Cluster)
+	}
 	var a answer
-	out, status := exec.Command(program, append([]string{"survivors", "-o", "json"}, folders...)...).Output()
+	out, status := exec.Command(check.binary, append([]string{"survivors", "-o", "json"}, folders...)...).Output()
 	if err := json.Unmarshal(out, &a); err != nil {
 		return errors.Join(status, err)
 	}
