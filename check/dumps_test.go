@@ -72,6 +72,8 @@ func TestTheDumpsOfANodeAreItsDisk(t *testing.T) {
 		"a snapshot without it":         {a + b + c + without(` payload: .*`, snapshot), replay.Conforms, "snapshots"},
 		"only the heads of batches":     {without(`(?m)^\|.*\n`, a+b+c+snapshot), replay.Conforms, replay.TopicElections},
 		"no record before the snapshot": {a + b + without(`\| offset: 315 .*\n`, c) + snapshot, replay.Conforms, "snapshots"},
+		"only records":                  {without(`baseOffset.*\n`, a+b+c), replay.Inconclusive, "disk"},
+		"those, and a missing segment":  {without(`baseOffset.*\n`, a+c), replay.DamagedInput, "disk"},
 		"a missing segment":             {a + c, replay.DamagedInput, "disk"},
 		"one that may have been purged": {a + c + snapshot, replay.Inconclusive, "snapshots"},
 	} {
@@ -103,6 +105,56 @@ func TestHostsWithoutCommonOffsets(t *testing.T) {
 	assert.Contains(t, fmt.Sprint(piped.Left), "give each its own file")
 	files := []inputtest.File{{Name: "host1.txt", Text: []byte(stale)}, {Name: "host2.txt", Text: []byte(purged)}}
 	assert.Equal(t, []replay.Verdict{replay.Conforms}, verdictsOf(reportsOn(t, files, nil)))
+}
+
+// emptySnapshot is the dump of a snapshot of epoch 1 without its records. It has the directory of another section.
+func emptySnapshot(beside string, end int) string {
+	return fmt.Sprintf("Dumping %s/%020d-0000000001.checkpoint\nSnapshot end offset: %[2]d, epoch: 1\n", filepath.Dir(strings.Fields(beside)[1]), end)
+}
+
+func TestAMissingSegmentAmongSeveralHosts(t *testing.T) {
+	all := dumpedSections(t, "scram") // b has the offsets 168 to 228
+	a, b, c, late := all[0], all[1], all[2], all[3]
+	early, within := emptySnapshot(a, 0), emptySnapshot(a, 170)
+	elsewhere := strings.NewReplacer("/__cluster", "2/__cluster").Replace
+	for name, test := range map[string]struct {
+		text string
+		want replay.Verdict
+	}{
+		"in the first host":            {early + a + c + early + a + b + c, replay.DamagedInput},
+		"in the last one":              {early + a + b + c + early + a + c, replay.DamagedInput},
+		"around a snapshot":            {a + within + c + late + c + late, replay.DamagedInput},
+		"in a host with its own path":  {elsewhere(a+c) + a + b + c, replay.DamagedInput},
+		"a stale host and purged ones": {early + a + c + late + c + late, replay.Conforms},
+		"those without snapshots":      {a + c + c, replay.Conforms},
+		"those with their own paths":   {elsewhere(a) + c + late, replay.Conforms},
+		"whole logs, mixed up":         {early + a + c + a + b + b + c, replay.Conforms},
+	} {
+		assert.Equal(t, test.want, pipedDumps(test.text).Summary.Verdict, name)
+	}
+}
+
+func TestADumpThatIsCutOffWithinALine(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	a, b, c, snapshot := all[0], all[1], all[2], all[3]
+	cut := a + b[:len(b)-20]
+	assert.Equal(t, replay.DamagedInput, pipedDumps(cut, a, b, c).Summary.Verdict)
+	assert.Contains(t, gistOf([]*report.Report{pipedDumps(cut, a, b, c, snapshot)}), "D13")
+	assert.Contains(t, gistOf([]*report.Report{pipedDumps(a, b, c, "a banner without an end", snapshot)}), "D13")
+}
+
+func TestDumpsThatWereMadeWithinTheDirectory(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	relative := func(sections ...string) *report.Report {
+		return pipedDumps(regexp.MustCompile(`Dumping .*/`).ReplaceAllString(strings.Join(sections, ""), "Dumping "))
+	}
+	const index = "Dumping 00000000000000000000.index\n"
+	for _, first := range []string{index, emptySnapshot(all[0], 0)} {
+		assert.Equal(t, replay.Violation, relative(first, all[0], all[1], all[2], all[3]).Summary.Verdict)
+		assert.Equal(t, replay.Conforms, relative(first, all[0], all[1], all[2]).Summary.Verdict)
+	}
+	ofPartition := regexp.MustCompile(`(?m)^\|.*\n`).ReplaceAllString(all[1], "")
+	assert.Equal(t, "kafka-dump-log", relative(index, ofPartition, all[0]).Adapter)
 }
 
 func TestASegmentThatIsDumpedAgain(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
 // Replica is the sections that were printed of one disk at one time.
@@ -55,7 +57,7 @@ func (s *Section) cannotFollow(other *Section) bool {
 
 // replacesTailOf reports whether s is a snapshot that ends within a segment, but in a later epoch.
 func (s *Section) replacesTailOf(segment *Section) bool {
-	return s.Kind == Snapshot && segment.start < s.end && s.end <= segment.end && s.epoch > segment.epoch
+	return s.Kind == Snapshot && segment.start < s.end && s.end <= segment.end && s.epoch > segment.epoch && segment.epoch > 0
 }
 
 // of returns the sections of one kind, in the order of their offsets.
@@ -79,6 +81,18 @@ func (r Replica) Gap() (from, to uint64) {
 // HasSnapshotOf reports whether a snapshot holds all records before an offset, so that a node may have deleted them.
 func (r Replica) HasSnapshotOf(offset uint64) bool {
 	return slices.ContainsFunc(r.of(Snapshot), func(s *Section) bool { return s.end >= offset })
+}
+
+// LacksSegment reports whether r's gap cannot be the one between a stale host and a host that has purged its log. That one would
+// have a snapshot after the gap, and neither would have one within it. all is the sections of every host.
+func (r Replica) LacksSegment(all Replica) bool {
+	from, to := r.Gap()
+	after := lists.Filter(all.of(Segment), func(s *Section) bool { return s.start == to })
+	before := lists.Filter(all.of(Segment), func(s *Section) bool { return s.start < to && s.end == to })
+	if len(before) >= len(after) || len(r.of(Snapshot)) == 0 { // the hosts' files are mixed up, or snapshots were not dumped
+		return false
+	}
+	return !all.HasSnapshotOf(to) || slices.ContainsFunc(r.of(Snapshot), func(s *Section) bool { return from < s.end && s.end < to })
 }
 
 // FitsTogether reports whether the contents alone suggest one disk: the segments adjoin, and the snapshots are of their cluster.

@@ -33,7 +33,7 @@ type Section struct {
 
 	from, to   uint64 // how many lines of In come before it, and before the next
 	start, end uint64 // the offsets of a segment; both are the end offset of a snapshot
-	epoch      uint64 // of the last record
+	epoch      uint64 // of the last record; 0 if no batch is shown
 	hasOffsets bool
 	ids        map[string]bool // the first ones; see [AddIDs]
 	firstBatch string          // that line of a segment, which has a time and a checksum
@@ -54,15 +54,16 @@ func Scan(in ingest.File) []*Section {
 			return nil
 		}
 		path, isName := bytes.CutPrefix(rec.Data, []byte("Dumping "))
-		if !isName {
-			s.see(rec.Data)
-			continue
-		}
-		if s.hasOffsets { // otherwise its lines go with the next file
-			s = &Section{In: in, Dir: s.Dir, ids: map[string]bool{}, from: s.to, to: s.to, start: s.end, end: s.end}
+		// The name is hidden if the dump before it was cut off within a line. Lines without offsets go with the next file.
+		if s.hasOffsets && (isName || heading.Match(rec.Data)) {
+			s = &Section{In: in, Kind: Segment, Dir: s.Dir, ids: map[string]bool{}, from: s.to, to: s.to, start: s.end, end: s.end}
 			all = append(all, s)
 		}
-		s.Kind, s.Dir = KindOf(string(path), s.Dir)
+		if isName {
+			s.Kind, s.Dir = KindOf(string(path), s.Dir)
+		} else {
+			s.see(rec.Data)
+		}
 	}
 	if src.Err() != nil || !all[0].hasOffsets {
 		return nil
@@ -95,6 +96,9 @@ var heading = regexp.MustCompile(`^(?:Log starting|Starting|Snapshot end) offset
 
 // see takes a line below the name of the file.
 func (s *Section) see(line []byte) {
+	if bytes.HasPrefix(line, []byte("Snapshot end offset: ")) && s.Kind == Segment { // its name is hidden
+		s.Kind = Snapshot
+	}
 	base, isBatch := BaseOffset(line)
 	if !s.hasOffsets && (isBatch || heading.Match(line)) {
 		s.start = max(base, numberAfter(line, " offset: "))
@@ -105,6 +109,9 @@ func (s *Section) see(line []byte) {
 		if s.firstBatch == "" {
 			s.firstBatch = string(line)
 		}
+	}
+	if s.Kind == Segment && bytes.HasPrefix(line, []byte("| offset: ")) { // the lines of batches may have been filtered out
+		s.end = max(s.end, numberAfter(line, "offset: ")+1)
 	}
 	if at := bytes.Index(line, []byte(`Id":`)); at >= 0 && s.to-s.from < searchedLines {
 		AddIDs(s.ids, line[at:])

@@ -74,14 +74,7 @@ func (p printed) trace() *Trace {
 	}
 	t.Cluster.Name = p.cluster
 	replicas := dumps.Replicas(p.sections)
-	if from, to := p.sections.Gap(); to > 0 && len(replicas) == 1 {
-		reason := assume.Unreadable
-		if p.sections.HasSnapshotOf(to) { // the first segments may have been dumped earlier, or on another host
-			reason = assume.Unchecked
-		}
-		const remedy = "dump all segments of the node, or, if these are two nodes, give each its own file"
-		t.Cluster.Left.Add(reason, fmt.Sprintf("%s: offsets %d to %d are missing between two segments; %s", t.Path, from, to-1, remedy))
-	}
+	t.Cluster.Left = p.gaps(replicas)
 	isStranger := func(r dumps.Replica) bool { return r[0].Dir == replicas[0][0].Dir && !r.IsRelated(replicas[0]) }
 	if len(replicas) > 1 && p.cluster == "" && slices.ContainsFunc(replicas[1:], isStranger) {
 		t.Cluster.Assumed = assume.List{{
@@ -90,6 +83,25 @@ func (p printed) trace() *Trace {
 		}}
 	}
 	return t
+}
+
+// gaps returns the offsets that are missing between two segments. If hosts have printed equal paths, those may be of different ones.
+func (p printed) gaps(replicas []dumps.Replica) (left assume.Omissions) {
+	const remedy = "dump all segments of the node, or, if these are two nodes, give each its own file"
+	for _, hosts := range lists.GroupBy(replicas, func(r dumps.Replica) string { return r[0].Dir }) {
+		for _, r := range hosts {
+			from, to := r.Gap()
+			text := fmt.Sprintf("%s: offsets %d to %d are missing between two segments; %s", p.files[0].Path, from, to-1, remedy)
+			switch isAlone := len(hosts) == 1; {
+			case to == 0:
+			case r.LacksSegment(slices.Concat(hosts...)), isAlone && !r.HasSnapshotOf(to):
+				left.Add(assume.Unreadable, text)
+			case isAlone: // the first segments may have been dumped earlier, or on another host
+				left.Add(assume.Unchecked, text)
+			}
+		}
+	}
+	return left
 }
 
 // byItself returns what becomes of that trace if nothing joins it. A single file names its node, and a single section needs no arranging.
