@@ -156,7 +156,8 @@ func (m *Machine) checkVotersMoveForward(s *server, c *State) {
 	case m.awaitsConfigEntry(c): // a later entry sets them
 		return
 	}
-	source, isInLog := m.configBetween(log, 0, log.Index, c.Config)
+	from := min(was.upTo, m.bootstrapEnd) // until it has used the bootstrapped entries, any voters may come from those
+	source, isInLog := m.configBetween(log, from, log.Index, c.Config)
 	left, isKept := m.configBetween(log, 0, log.Index, was.config)
 	if isInLog.And(isKept) != Holds || left.tip.Index < source.tip.Index {
 		return

@@ -91,6 +91,20 @@ func TestVotersGoBackAfterLaterCommit(t *testing.T) {
 	assert.Contains(t, findings[0].Message, "went back from configuration {a b c d} to {a b c}")
 }
 
+func TestVotersGoBackToBootstrappedOnes(t *testing.T) {
+	const removesC = "a follower 1 - 3 abc E; b follower 1 - 3 abc E; c follower 1 - 3 - E; a candidate 2 a 3 abc E; b follower 2 a 3 abc E;" +
+		"a leader 2 a 3 abc E 2; b follower 2 a 3 abc E 2; a leader 2 a 4 abc E 2; a leader 2 a 4 abc E 2 2=ab; b follower 2 a 4 abc E 2 2=ab;" +
+		"a leader 2 a 5 ab E 2 2=ab;"
+	after := func(profile, steps string) []*report.Finding {
+		return findingsOf(t, profile, strings.ReplaceAll(removesC+steps, "E", "1=a 1=ab 1=abc"), false, false)
+	}
+	assert.Empty(t, after("configOnApply", "c follower 2 - 3 a E 2 2=ab; c follower 2 - 3 ab E 2 2=ab; c follower 2 - 3 abc E 2 2=ab"),
+		"it applies its first entries late")
+	findings := after("", "a leader 2 a 5 abc E 2 2=ab")
+	require.Len(t, findings, 1)
+	assert.Contains(t, findings[0].Message, "went back from configuration {a b} to {a b c}")
+}
+
 func TestUnshownEntrySetsVoters(t *testing.T) {
 	assert.Empty(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", true))
 	assert.Contains(t, brokenRules(t, "", aLeads+"a leader 1 a 1 abcd 1 1", false), "M05", "all entries are shown")
