@@ -2,6 +2,7 @@ package adapters
 
 import (
 	"encoding/binary"
+	"math"
 	"unsafe"
 )
 
@@ -43,14 +44,19 @@ func (s *sieve) sift(text []byte, from, stride int) (passed uint64) {
 	}
 	first, bits := unsafe.Pointer(&text[from]), uint32(s.bits)
 	if i >= 3*stride {
-		// Four samples at a time share one index. That leaves five instructions for each.
+		// Four samples at a time share one index. That leaves five instructions for each, and a pair need not wait for the last sum.
 		second, third, fourth := unsafe.Add(first, stride), unsafe.Add(first, 2*stride), unsafe.Add(first, 3*stride)
 		step := 4 * stride
-		for i -= 3 * stride; i >= 0; i -= step {
-			passed = passed*2 + s.passes(fourth, i, bits)
-			passed = passed*2 + s.passes(third, i, bits)
-			passed = passed*2 + s.passes(second, i, bits)
-			passed = passed*2 + s.passes(first, i, bits)
+		i -= 3 * stride
+		if bits == math.MaxUint32 { // with a constant, the compiler drops one of those five
+			for ; i >= 0; i -= step {
+				passed = passed*4 + (s.passes(fourth, i, math.MaxUint32)*2 + s.passes(third, i, math.MaxUint32))
+				passed = passed*4 + (s.passes(second, i, math.MaxUint32)*2 + s.passes(first, i, math.MaxUint32))
+			}
+		}
+		for ; i >= 0; i -= step {
+			passed = passed*4 + (s.passes(fourth, i, bits)*2 + s.passes(third, i, bits))
+			passed = passed*4 + (s.passes(second, i, bits)*2 + s.passes(first, i, bits))
 		}
 		i += 3 * stride
 	}

@@ -66,11 +66,16 @@ func (s *Stamps) Read(line []byte) (Stamp, bool) {
 // timeOf is the time of [Stamps.Read], for the lines of a busy log. Nearly all are in the second of the line before, and need no call.
 func (s *Stamps) timeOf(line []byte) int64 {
 	const second, withFraction = 19, 28 // bytes
-	if at := s.at; s.form == datedForm && at+withFraction <= len(line) && s.seconds != 0 {
+	if at := s.at; s.form == datedForm && at+withFraction < len(line) && s.seconds != 0 {
+		isInPlace := at == 0 || line[at-1] == s.before
+		if !isInPlace && s.before == '"' {
+			at = s.shifted(line)
+			isInPlace = at > 0
+		}
 		text := (*[withFraction]byte)(line[at:])
 		value, places := shape.FewDigits(text[second+1:])
-		isInPlace := at == 0 || line[at-1] == s.before
 		if isInPlace && sameSecond((*[second]byte)(text[:]), &s.second) && text[second] == '.' && text[second+1+places] == 'Z' {
+			s.at = at
 			return s.seconds*1e9 + value*10
 		}
 	}
@@ -164,15 +169,16 @@ func (s *Stamps) shifted(line []byte) int {
 	return 0
 }
 
-// endOfKey returns the place after the first occurrence of a key and its colon, or -1. It hops from colon to colon, because
-// [bytes.Index] would stop at every quotation mark.
+// endOfKey returns the place after the first occurrence of a key and its colon, or -1. It hops to each last letter of the key,
+// because [bytes.Index] would stop at every quotation mark.
 func endOfKey(line, key []byte) int {
+	tail := key[len(key)-len(`s":`):]
 	for end := 0; ; {
-		colon := bytes.IndexByte(line[end:], ':')
-		if colon < 0 {
+		at := bytes.Index(line[end:], tail)
+		if at < 0 {
 			return -1
 		}
-		if end += colon + 1; bytes.HasSuffix(line[:end], key) {
+		if end += at + len(tail); bytes.HasSuffix(line[:end], key) {
 			return end
 		}
 	}

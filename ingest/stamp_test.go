@@ -74,6 +74,9 @@ func FuzzStamps(f *testing.F) {
 	for _, rest := range []string{".7Z", ".1234567Z", ".123456789Z", ".Z", ",5Z", ".5+01:00", "Z"} {
 		f.Add([]byte("2026-12-01T05:17:20.503Z a line"), []byte("2026-12-01T05:17:20"+rest+" another line"))
 	}
+	for _, lead := range []string{`{"level":"debug","ts":"`, `{"level":"err","ts":"`, `{"level":"debug","at":"`, `{"level":"notice","ts":"`} {
+		f.Add([]byte(`{"level":"info","ts":"2026-12-01T05:17:20.503Z","msg":"a"}`), []byte(lead+`2026-12-01T05:17:20.7Z","ts":1796102240}`))
+	}
 	f.Fuzz(func(t *testing.T, a, b []byte) {
 		var s, quick Stamps
 		for _, line := range [][]byte{a, b, a} {
