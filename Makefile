@@ -1,6 +1,6 @@
 # `make` lists the first targets, and `make help-all` all of them.
 .DEFAULT_GOAL := help
-.PHONY: help help-all build quick test test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
+.PHONY: help help-all build quick test test-sweeps test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
 
 # describe lists the targets that match a regular expression.
 describe = grep -E '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/:.*\#\# /\t/' | expand -t 17
@@ -33,10 +33,23 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 # that alone causes this has the constraint !short.
 #
 # Some tests wait for other processes, so one more package runs at a time than there are cores.
-quick test test-long test-releases: export GOGC = 400
-test: bin/gotestsum ## run the tests, without the long searches and the releases' saved states
+quick test test-sweeps test-long test-releases: export GOGC = 400
+shortTests = bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m
+test: bin/gotestsum ## run the tests, without the sweeps, the long searches and the releases' saved states
 	go list -export ./cmd/tracecheck >/dev/null
-	bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m -skip '$(ofReleases)' ./...
+	$(shortTests) -skip '$(ofReleases)|^$(sweeps)$$' $(filter-out $(tools),$(shell go list ./...))
+
+test-sweeps: bin/gotestsum ## take all samples through each delivery and rewrite, hunt with real processes, and test the tools in internal/dev
+	$(shortTests) -run '^$(sweeps)$$' $(sort $(dir $(shell grep -rlwE --include='*_test.go' '^func $(sweeps)' .)))
+	$(shortTests) -skip '$(ofReleases)' $(tools)
+
+# Each of these searches many inputs for a breach of one law, and takes seconds. A test that pins one condition does not belong here.
+sweepsOfStreams = Deliveries|JoinedDeliveries|ResentBatch|ResentWithoutTimes|TwoClustersInOnePipe|ClusterBuiltAgain|LessEvidence|RestartChangesNothing
+sweepsOfFiles = Laws|DraftsOfPrograms|ReplayOfSamples|ReplayKeepsNoRows|DecodedSamples|ReportsFollowTheirSchemas
+sweeps = Test($(sweepsOfStreams)|$(sweepsOfFiles)|HuntFindsABug)
+
+# The simulators, benchmarks and scripts of CI. The tests of the layers and of the manual are quick, and any change may fail them.
+tools = $(filter-out %/layers %/doctest,$(shell go list ./internal/dev/...))
 
 # These open the saved states of every release, so they run in test-releases.
 ofReleases = ^Test(Released(States|Fields|Numbers|Clusters)|Format1)$$

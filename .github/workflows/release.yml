@@ -17,7 +17,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
-      - run: make test api
+      - run: make test test-sweeps api
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
         with:

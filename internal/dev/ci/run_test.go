@@ -68,7 +68,7 @@ func textOf(t *testing.T, path string) string {
 func TestGate(t *testing.T) {
 	commands, out, err := commandsOf(t, "")
 	require.NoError(t, err, out)
-	for _, target := range strings.Fields("test lint test-releases api proof race test-kafka test-clusters") {
+	for _, target := range strings.Fields("test test-sweeps lint test-releases api proof race test-kafka test-clusters") {
 		assert.Regexp(t, "(?m)^make "+target+"( |$)", strings.Join(commands, ""))
 	}
 	assert.Contains(t, out, "1 in: a real Apache Kafka")

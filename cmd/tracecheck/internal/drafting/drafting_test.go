@@ -29,9 +29,9 @@ func verdictOf(t *testing.T, path, text string) replay.Verdict {
 	return reports[0].Summary.Verdict
 }
 
-// TestPrograms: the draft of a real run keeps its violation and adds none. That of the healthy run passes no faulty run that is a
+// TestDraftsOfPrograms: the draft of a real run keeps its violation and adds none. That of the healthy run passes no faulty run that is a
 // violation without it, and accuses no legal one.
-func TestPrograms(t *testing.T) {
+func TestDraftsOfPrograms(t *testing.T) {
 	runs, err := filepath.Glob(samples + "json/programs/*/[ob]*") // "ok…" and "bad-…"
 	require.NoError(t, err)
 	require.NotEmpty(t, runs)
