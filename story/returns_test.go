@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The recordings are of real etcd and Vault. The lines that the tests add are synthetic.
+// The recordings are of real etcd, Vault and NATS. The lines that the tests add are synthetic.
 
 func healthAfter(t *testing.T, log file, more ...string) health.Word {
 	log.lines = slices.Concat(log.lines, more)
@@ -35,10 +35,7 @@ func TestAStartIsNoReturn(t *testing.T) {
 
 // TestAStartEndsNoOutage: the servers of a real Vault have restarted, and elect their next leader 7 s after these lines.
 func TestAStartEndsNoOutage(t *testing.T) {
-	var logs []file
-	for _, server := range []string{"n1", "n2", "n3"} {
-		logs = append(logs, read(t, "testdata/present/restarted-vault/"+server+".log.gz"))
-	}
+	logs := logsOfThree(t, "restarted-vault")
 	require.Equal(t, health.Down, reportsOn(t, logs)[0].Health.Word())
 
 	logs[1].lines = append(logs[1].lines,
@@ -47,6 +44,29 @@ func TestAStartEndsNoOutage(t *testing.T) {
 		`2026-12-25T21:46:26.931Z [INFO]  storage.raft: entering leader state: leader="Node at 127.0.0.12:8201 [Leader]"`,
 	)
 	require.Equal(t, health.Unknown, reportsOn(t, logs)[0].Health.Word(), "nobody is seen to follow")
+}
+
+func logsOfThree(t *testing.T, folder string) (logs []file) {
+	for _, server := range []string{"n1", "n2", "n3"} {
+		logs = append(logs, read(t, "testdata/present/"+folder+"/"+server+".log.gz"))
+	}
+	return logs
+}
+
+// TestARouteIsNoReturn: n3 of NATS has restarted and connected to its peers, and has no contact with a leader yet.
+func TestARouteIsNoReturn(t *testing.T) {
+	logs := logsOfThree(t, "nats-connects")
+	require.Equal(t, health.Unknown, reportsOn(t, logs)[0].Health.Word())
+	logs[2].lines = append(logs[2].lines, "[72] 2026/12/25 21:29:27.047549 [INF] JetStream cluster new metadata leader: n2/c1")
+	require.Equal(t, health.Works, reportsOn(t, logs)[0].Health.Word())
+}
+
+// TestAStartEndsNoOutageOfGroups: n1 of NATS has restarted. n3 was left alone, and has said that its own stream has no quorum.
+func TestAStartEndsNoOutageOfGroups(t *testing.T) {
+	logs := logsOfThree(t, "nats-stalled")
+	require.Equal(t, health.Down, reportsOn(t, logs)[0].Health.Word())
+	logs[2].lines = append(logs[2].lines, "[14167] 2026/12/30 18:15:16.256823 [INF] JetStream cluster new stream leader for '$G > orders'")
+	require.Equal(t, health.Degraded, reportsOn(t, logs)[0].Health.Word())
 }
 
 func TestAMessageEndsAnAbsenceOnceTheComplaintsStop(t *testing.T) {

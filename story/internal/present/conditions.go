@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/health"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
@@ -89,7 +90,8 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 	}
 	if c.complains() {
 		// Without a leader there is nobody to follow, and its log shows that it does not lead unseen.
-		return now.Leaderless.Known() || !c.hasOnlyStarted(s)
+		isLeaderless := func(g GroupState) bool { return g.Leaderless.Known() }
+		return isLeaderless(now.GroupState) || slices.ContainsFunc(now.Groups, isLeaderless) || !c.hasOnlyStarted(s)
 	}
 	contact := s.contact()
 	if s.FollowedTerm >= now.Term {
@@ -101,8 +103,9 @@ func (c *Cluster) isWell(now *State, s *server) bool {
 
 // hasOnlyStarted reports whether no log shows a member leading or following since its start. It may wait for its disk, or behind a firewall.
 func (c *Cluster) hasOnlyStarted(s *server) bool {
-	contact := s.answer()       // many followers never name their leader
-	if c.System.MissesPeers() { // all peers connect, whether or not they follow
+	contact := s.answer() // many followers never name their leader
+	namedLeaderBefore := c.System.MissesLeader() > 0 && s.Leader != nil && s.Leader.Note.Kind == spec.LeadsTerm
+	if c.System.MissesPeers() || namedLeaderBefore { // such peers connect, whether or not they follow
 		contact = s.accepted()
 	}
 	return s.AwaitsLeader && !isAfter(contact, s.Started())

@@ -270,7 +270,8 @@ func (c *Cluster) leadersOfGroups(now *State) {
 	mayHaveNoMajority := c.majority(now.isAway) || slices.ContainsFunc(c.Standings(Seeking), c.isLastToWrite)
 	for _, l := range c.leads {
 		g := c.stateOf(l)
-		if mayHaveNoMajority || now.isAway(l.leader) || !c.isWitnessed(l) {
+		isStalled := isAfter(l.leader.NoQuorum[l.Group], l.Elected)
+		if mayHaveNoMajority || isStalled || now.isAway(l.leader) || !c.isWitnessed(l) {
 			g.Leader, g.Term = "", 0
 		}
 		now.Groups = append(now.Groups, g)
