@@ -3,7 +3,6 @@ package report
 import (
 	"time"
 
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/story"
 )
 
@@ -37,9 +36,9 @@ func (r *Report) Dates() string {
 }
 
 func day(ns int64) string {
-	layout := "2 January 2006"
-	if !(ingest.Stamp{Time: ns}).HasYear() {
+	date, layout := time.Unix(0, ns).UTC(), "2 January 2006"
+	if date.Year() <= 1971 { // a log without years begins in 1970, and may pass New Year
 		layout = "2 January"
 	}
-	return time.Unix(0, ns).UTC().Format(layout)
+	return date.Format(layout)
 }

@@ -15,6 +15,12 @@ func InYearNear(stamp ingest.Stamp, other int64) ingest.Stamp {
 		return stamp
 	}
 	years := int(math.Round(float64(other-stamp.Time) / float64(year)))
-	stamp.Time = time.Unix(0, stamp.Time).UTC().AddDate(years, 0, 0).UnixNano()
+	date := time.Unix(0, stamp.Time).UTC().AddDate(years, 0, 0)
+	// 1970 has no 29 February, so that was read as 1 March.
+	eve := date.AddDate(0, 0, -1)
+	if isNearer := date.UnixNano()-other > int64(12*time.Hour); isNearer && eve.Month() == time.February && eve.Day() == 29 {
+		date = eve
+	}
+	stamp.Time = date.UnixNano()
 	return stamp
 }
