@@ -25,7 +25,7 @@ type lines struct {
 	serversWithLines int  // how many servers have lines
 	hasNumberGap     bool // a server's line numbers have revealed a gap
 	lost             bool // lines of any server are missing before the next one that is replayed
-	unmatched        bool // a message has arrived that no line sends
+	unmatched        bool // the line of some send is evidently missing
 	mayLackSends     bool // lost lines may have included sends
 	allowsFastPath   bool // the fast path may be taken: no line is missing, no server is starting, and no seam is open
 
@@ -123,7 +123,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 		replay = l.checkNumber(w, a)
 	}
 	// The fast path. On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
-	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
+	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Unsent | spec.Undated | spec.Restarted
 	t := w.trail
 	before := &a.Before
 	after := &a.After
@@ -212,6 +212,8 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 	}
 	if a.Flags&spec.SentElsewhere != 0 {
 		l.mayLackSends = true
+	}
+	if a.Flags&(spec.SentElsewhere|spec.Unsent) != 0 {
 		l.unmatched = true
 	}
 	if !replay { // keep the flags for the next line that is replayed

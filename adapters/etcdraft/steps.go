@@ -88,6 +88,7 @@ func (d *decoder) step(e *event, a *spec.Action) adapters.Outcome {
 	a.Kind, a.Flags = s.kind, a.Flags|s.flags
 	n.act(a)
 	d.numbers.count(e.seq, n, a)
+	n.followLog(e, a)
 	claims := s.claims
 	if s.kind == spec.ApplyConfiguration && e.has&keyTerm != 0 && e.term == 0 && !n.restoring {
 		// Only newRaft applies a configuration in term 0: the InitState before it
@@ -114,6 +115,20 @@ func (d *decoder) step(e *event, a *spec.Action) adapters.Outcome {
 		}
 	}
 	return e.outcome(n)
+}
+
+// followLog notices a gap in a trace without numbers. A leader traces an entry before it appends it. If its log has grown
+// without such a line, the messages that carried the entry may be missing too.
+func (n *node) followLog(e *event, a *spec.Action) {
+	hasGrown := n.leaderLog != 0 && e.log > n.leaderLog
+	// The entry that leaves a joint configuration has no line, but the leader acknowledges it to itself at once.
+	if hasGrown && e.name != "SendAppendEntriesResponse" && !n.cluster.group.Counted {
+		a.Flags |= spec.Unsent
+	}
+	n.leaderLog = 0
+	if appends := a.Flags&spec.Tentative != 0 || a.Kind == spec.BecomeLeader; e.specRole == spec.Leader && !appends {
+		n.leaderLog = e.log
+	}
 }
 
 var roles = map[string]spec.Role{
