@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -194,6 +195,65 @@ func TestAPieceThatBeginsWithALaggingServer(t *testing.T) {
 	reports := reportsOn(t, []inputtest.File{piece("states.2", 1, 1), piece("states.1", 1, 2), piece("states", 1, 3)}, nil)
 	require.Len(t, reports, 1)
 	assert.Regexp(t, `states.2 \+ .*states.1 \+ `, reports[0].Files)
+}
+
+// verdictsOfPieces checks two files that are named like the pieces of one trace.
+func verdictsOfPieces(t *testing.T, older, newer string) []replay.Verdict {
+	return verdictsOf(reportsOn(t, []inputtest.File{{Name: "trace.1", Text: []byte(older)}, {Name: "trace", Text: []byte(newer)}}, nil))
+}
+
+func TestRunsOfCallsThatAreNamedLikePieces(t *testing.T) {
+	elections := func(firstTerm int, candidates string) string {
+		text := headerOfThree
+		for i, candidate := range candidates {
+			text += fmt.Sprintf(`{"from":"%c","to":"c","call":"RequestVote","request":{"Term":%d,"LastLogIndex":0,"LastLogTerm":0},`+
+				`"reply":{"Term":%[2]d,"VoteGranted":true}}`+"\n", candidate, firstTerm+i)
+		}
+		return text
+	}
+	assert.Equal(t, []replay.Verdict{replay.Conforms, replay.Conforms}, verdictsOfPieces(t, elections(1, "ab"), elections(1, "ba")))
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictsOfPieces(t, elections(1, "ab"), elections(2, "ab")), "a second vote in term 2")
+}
+
+// followersIn returns the states of some servers in each of some terms.
+func followersIn(servers string, terms ...int) (text string) {
+	for _, term := range terms {
+		for _, server := range servers {
+			text += fmt.Sprintf(`{"server":"%c","role":"follower","term":%d,"votedFor":null,"commitIndex":0,"log":[]}`+"\n", server, term)
+		}
+	}
+	return text
+}
+
+const headerOfThree = `{"tracecheck":1,"voters":["a","b","c"]}` + "\n"
+
+func TestARunAfterAnIdleOne(t *testing.T) {
+	idle := headerOfThree + followersIn("ab", 0, 0)
+	assert.Len(t, verdictsOfPieces(t, idle, headerOfThree+followersIn("ab", 0, 1)), 2)
+	assert.Len(t, verdictsOfPieces(t, idle, headerOfThree+followersIn("ab", 1, 2)), 1)
+}
+
+func TestStatesThatAreRepeatedAtASeam(t *testing.T) {
+	older := headerOfThree + followersIn("bc", 3) + followersIn("a", 3, 4, 5)
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOfPieces(t, older, followersIn("a", 4, 5, 6)))
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOfPieces(t, older, headerOfThree+followersIn("a", 4, 5, 6)))
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictsOfPieces(t, older, followersIn("a", 4, 6)), "the term falls, and goes another way")
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictsOfPieces(t, older, followersIn("a", 6, 5, 6)), "it falls after the seam")
+}
+
+// TestASeamThatLosesAWholeEntry: with the proposal, all messages about the entry may be gone, up to its commit.
+func TestASeamThatLosesAWholeEntry(t *testing.T) {
+	trace := sampleFiles(t, "etcd-raft/snapshot/trace.*")[0].Text
+	event := regexp.MustCompile(`(?m)^(.*)"name":"Replicate",(.*)"commit":\d+\},"role":"StateLeader","log":(\d+),(.*\n)`)
+	all := event.FindAllSubmatchIndex(trace, -1)
+	require.Greater(t, len(all), 1) // the first is the empty entry of the election
+	at := all[1]
+	last, err := strconv.Atoi(string(trace[at[6]:at[7]]))
+	require.NoError(t, err)
+	template := fmt.Appendf(nil, `$1"name":"Ready",$2"commit":%d},"role":"StateLeader","log":%[1]d,$4`, last+1)
+	commits := string(event.Expand(nil, template, trace, at))
+	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOfPieces(t, string(trace[:at[0]]), commits))
+	assert.Equal(t, []replay.Verdict{replay.Violation}, verdictsOfPieces(t, string(trace[:at[1]]), commits))
 }
 
 func TestServersThatAreNamedLikePieces(t *testing.T) {

@@ -71,12 +71,14 @@ func (r *repeats) add(s suspect) {
 	}
 }
 
-// suspectLast takes the last line, which has broken a rule. Its original is at least so many lines back.
-func (r *repeats) suspectLast(ref spec.Ref, nearest int) {
+// suspectLast takes the last line, which has broken a rule. Its original is at least so many lines back, and so many lines
+// before it must be copies too.
+func (r *repeats) suspectLast(ref spec.Ref, nearest, copies int) {
 	last := len(r.lines) - 1
-	for distance := nearest; distance <= min(last, decode.MaxResent) && r.first == 0; distance++ {
+	for distance := nearest; distance <= min(last-copies, decode.MaxResent) && r.first == 0; distance++ {
 		isKnown := func(s suspect) bool { return s.distance == distance }
-		if r.lines[last-distance] == r.lines[last] && !slices.ContainsFunc(r.suspects, isKnown) {
+		original := last - distance
+		if slices.Equal(r.lines[original-copies:original+1], r.lines[last-copies:]) && !slices.ContainsFunc(r.suspects, isKnown) {
 			r.add(suspect{ref, distance, r.missing(distance)})
 		}
 	}
@@ -95,22 +97,33 @@ func (r *repeats) missing(distance int) int {
 	return reached - original
 }
 
+// earlierInPiece returns how many lines of its file precede the last, which has a number there. A header does not count.
+func (r *repeats) earlierInPiece(number int) int {
+	if first := len(r.lines) - number; first >= 0 && number > 1 && r.lines[first].server == spec.Nil {
+		return number - 2
+	}
+	return number - 1
+}
+
 // doubtRepeat takes a finding about the last line.
 func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
 	if f.Rule.Quality() || !isCompared(rec) || !d.mayBeResent() {
 		return
 	}
-	nearest := 1
+	nearest, copies := 1, 0
 	switch {
 	case d.trace.adapter.Against != "": // a step that is taken twice is the very fault that many specifications look for
 		nearest = 2
 	case d.trace.resends != nil: // a topic may repeat any batch
-	case f.Doubtful, recording.TimeOf(rec.Data) == 0: // in a file, only equal times suggest a copy
+	case f.Doubtful:
 		return
+	case recording.TimeOf(rec.Data) == 0: // without equal times, only a piece that begins with the end of the last suggests a copy
+		nearest = max(int(d.trace.Place(rec.Ref).Line), 1)
+		copies = d.repeats.earlierInPiece(nearest)
 	default: // within one tick of a coarse clock, a faulty server may go back and forth between two states
 		nearest = 3
 	}
-	d.repeats.suspectLast(rec.Ref, nearest)
+	d.repeats.suspectLast(rec.Ref, nearest, copies)
 }
 
 // mayBeResent reports whether the lines come from a topic, or are states, which a shipper may have collected. Any other file or

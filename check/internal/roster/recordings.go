@@ -17,14 +17,20 @@ import (
 type opening struct {
 	hasHeader bool
 	hasStart  bool     // of a process
+	campaigns bool     // the first step is a recorded call that asks for a vote
 	position  []uint64 // the term, the end of the log and the commit index; nil before the first step
 }
 
 func (o *opening) see(a *spec.Action) {
 	if o.position == nil && (a.After.Has&spec.HasTerm != 0 || a.Message.Term > 0) {
 		o.position = []uint64{max(a.After.CurrentTerm, a.Message.Term), a.After.LastIndex, a.After.CommitIndex}
+		_, isCall := a.Own.(*spec.Call)
+		o.campaigns = isCall && (a.Message.Type == spec.RequestVoteRequest || a.Message.Type == spec.PreVoteRequest)
 	}
 }
+
+// isFirstElection reports whether a recording of calls opens as every run does.
+func (o *opening) isFirstElection() bool { return o.campaigns && o.position[0] <= 1 }
 
 // joinRecordings joins the rotated pieces of each recording.
 func joinRecordings(servers []*Server) []*Server {

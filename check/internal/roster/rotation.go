@@ -154,12 +154,17 @@ func (m seam) keepsRun() bool {
 	if a.steps == 0 || b.steps == 0 {
 		return m.adjoins()
 	}
+	opening := m.next.Logs[0].opening
+	if opening.isFirstElection() { // calls show only their callers, and most of those may begin in a late term
+		return false
+	}
 	inBoth, goOn, isKnown := 0, 0, false
 	for who, later := range b.progress {
 		isKnown = isKnown || a.known[who.server]
 		if earlier := a.progress[who]; earlier != nil {
 			inBoth++
-			if later.goesOnFrom(earlier) {
+			beginsRun := opening.hasHeader && later.firstTerm == 0 // the earlier run may have been idle
+			if later.goesOnFrom(earlier) && !beginsRun {
 				goOn++
 			}
 		}
