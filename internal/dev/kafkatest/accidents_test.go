@@ -205,14 +205,11 @@ func separateQuorums(s *scene) error {
 	)
 }
 
-// standaloneBesideStatic is [separateQuorums] where the other two count the first as their voter. In Kafka 3 the first dies of an
+// standaloneBesideStatic is [separateQuorums] where the other two count the first as their voter. The first dies of an
 // IllegalStateException as soon as their leader reaches it, which may take less than a second. So they are paused until it has answered,
 // and then it must die.
 func standaloneBesideStatic(s *scene) error {
 	first, second, third := s.Controllers[0], s.Controllers[1], s.Controllers[2]
-	if !first.release.reload4j() {
-		return separateQuorums(s)
-	}
 	inFirstEpoch := func() error {
 		if says(read(filepath.Join(s.folder, "followed.txt")), `leader of epoch ([2-9]|\d\d)`) { // then one answer of each proves nothing
 			return errors.New("the static voters have needed several elections")
