@@ -32,7 +32,11 @@ func (m *Machine) followWrites(s *server, a *Action) {
 	stepsDown := a.Kind == Restart || a.After.Role == Follower || a.After.CurrentTerm > s.term.Lo.N
 	if stepsDown || !s.leads() {
 		for i := range s.logs.all() {
-			m.closeLeaderLog(&s.logs.of[i])
+			l := &s.logs.of[i]
+			hasCrashed := a.Kind == Restart && s.role.shown == Leader || l.Led <= s.disk.crashedIn // perhaps between a write and its line
+			if m.showsEveryWrite() || !hasCrashed {
+				m.closeLeaderLog(l)
+			}
 		}
 	}
 	if a.Kind == Restart && m.showsEveryWrite() {

@@ -32,7 +32,7 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 	d := &s.disk
 	s.logs.replaceBy(m.logsAfterPending(s)) // every log it may have had, shown or not
 	m.ruleOutAppends(s, c)
-	s.logs.forgetEndIfLed(0) // in any term
+	s.logs.forgetEndIfLed(m.termOfUnloggedAppends(s, c))
 	d.listLogs(s.logs.any)
 	m.allowLogsOnDisk(s)
 	d.listLogs(false)                                           // they may have become too many to track
@@ -42,6 +42,17 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 	if isCertain {
 		d.crashIn(s.term.Lo.N)
 	}
+}
+
+// termOfUnloggedAppends returns the term that s leads, if it restarts in a whole run of events without showing its log in c. The crash
+// may have taken the lines of its last entries, but those have that term, so the log stays known. Otherwise it returns 0.
+func (m *Machine) termOfUnloggedAppends(s *server, c *State) uint64 {
+	l, one := s.logs.one()
+	hidesLog := m.Group.WholeRun && m.Group.Plain && c.Has&HasLastIndex == 0
+	if hidesLog && one && l.ledKnownTerm() {
+		return l.Led
+	}
+	return 0
 }
 
 // beginIncarnation records the start of s, whose state is then c. It reports whether s is a new server: either nothing was known
@@ -194,7 +205,9 @@ func (m *Machine) claimLogReadBack(s *server, c *State) {
 		s.disk.dropProvenLog()
 		possible.add(Log{End: c.LastIndex})
 	}
+	led := m.termOfUnloggedAppends(s, c)
 	s.logs.replaceBy(possible)
+	s.logs.allowAppendsIn(led)
 	if m.mayBootstrap(s.term.Lo.N) {
 		s.logs.allowAppendsIn(m.Group.Profile.BootstrapTerm)
 	}
