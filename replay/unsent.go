@@ -90,7 +90,7 @@ func (l *lines) followSends(a *spec.Action) {
 		}
 	}
 	isOwnAnswer := m.Success && m.From == m.To // a server may count itself without any send
-	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording) && !isOwnAnswer
+	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording, uint8(m.Type)) && !isOwnAnswer
 	wouldBeKnown := kind.hasLines && !b.sent.forgot
 	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) && !l.mayBeIdleAnswer(&m) {
 		b.await(key, receipt{m, a.Ref})

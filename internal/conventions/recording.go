@@ -14,7 +14,7 @@ type Recording struct {
 	// Users can reach this type, so the fields below have functions in place of exported names.
 	misspelt       string
 	hasUnreadEntry bool
-	hasUnsureTerm  bool
+	unsureTerms    uint32               // a bit for each spec.MessageType
 	commands       map[uint64][2]string `state:"-"`
 	reader         any                  `state:"-"`
 
@@ -40,11 +40,11 @@ func NoteUnreadEntry(r *Recording) { r.hasUnreadEntry = true }
 // HasUnreadEntry reports whether there was one.
 func HasUnreadEntry(r *Recording) bool { return r.hasUnreadEntry }
 
-// NoteUnsureTerm records that the term of a received message may only be that of its receiver.
-func NoteUnsureTerm(r *Recording) { r.hasUnsureTerm = true }
+// NoteUnsureTerm records that the term of a received message of some type may only be that of its receiver.
+func NoteUnsureTerm(r *Recording, messageType uint8) { r.unsureTerms |= 1 << messageType }
 
 // HasUnsureTerm reports whether there was one.
-func HasUnsureTerm(r *Recording) bool { return r.hasUnsureTerm }
+func HasUnsureTerm(r *Recording, messageType uint8) bool { return r.unsureTerms&(1<<messageType) != 0 }
 
 // NoteCommands takes the texts of two commands that differ at an index: that of an earlier state, and that of the current one.
 func NoteCommands(r *Recording, index uint64, earlier, current string) {

@@ -46,8 +46,8 @@ func (d *decoder) isRoleAction(c spec.State) bool {
 	switch d.l.event.Step {
 	case names.UpdateTerm: // without a message of a later term, it may begin the server's own election
 		return d.l.number[names.MessageTerm] > d.s.term
-	case names.BecomeLeader: // otherwise it only hears of a leader
-		return cmp.Or(d.peer(names.Leader), d.s) == d.s
+	case names.BecomeLeader: // otherwise it only hears of a leader, or an earlier line has shown the win
+		return cmp.Or(d.peer(names.Leader), d.s) == d.s && !d.s.leads(c.CurrentTerm)
 	}
 	return d.l.event.Step == names.BecomeFollower
 }
@@ -59,6 +59,7 @@ func (d *decoder) changesRole(c spec.State) {
 	switch l.event.Step {
 	case names.UpdateTerm:
 		setTerm(&effect, l.number[names.MessageTerm])
+		d.c.updatesFirst = effect.CurrentTerm > s.heard
 	case names.BecomeLeader:
 		d.testVotes()
 	}
@@ -87,6 +88,18 @@ func (d *decoder) testNewTerm() {
 	}
 }
 
+// awaitAction doubts a step in a role that no line has given its server, if the action that gives it has lines elsewhere.
+func (d *decoder) awaitAction(action string) {
+	if name := d.c.NameOf(d.s.id); d.isAction() && d.uses[action] != nil {
+		d.raise(d.ownAction(action), fmt.Sprintf("the %s of %s needs a %s, which has no line", d.l.title, name, action))
+	}
+}
+
+// ownAction names that doubt. A late line of the action settles it.
+func (d *decoder) ownAction(action string) string {
+	return action + " of " + d.c.NameOf(d.s.id)
+}
+
 // testCommitter doubts a commit of a leader that has restarted. The machine would assume that it has counted before its crash.
 // It may read back an earlier index, but not under an action that only leaders take in a log with their requests.
 func (d *decoder) testCommitter(c spec.State) {
@@ -101,11 +114,11 @@ func (d *decoder) testCommitter(c spec.State) {
 	}
 }
 
-// isWholeMessage reports whether a line with a message is read exactly.
+// isWholeMessage reports whether a line shows enough of its message to be read exactly.
 func (d *decoder) isWholeMessage(x exchange) bool {
 	l, s := d.l, d.s
 	repeatsStep := s.hasJustEntered && l.number[l.first(names.OwnTerm, names.Term)] < s.term // see [decoder.showsFormerTerm]
-	return d.isAction() && l.showsMessage() && x.peer != nil && !repeatsStep
+	return l.showsMessage() && x.peer != nil && !repeatsStep
 }
 
 // receivesAnswer reads HandleRequestVoteResponse or HandleAppendEntriesResponse.
@@ -168,19 +181,19 @@ func (d *decoder) testMatch(c spec.State) {
 	s := d.s
 	s.longest = max(s.longest, s.end, c.LastIndex, s.request.LogIndex+s.request.Entries)
 	showsRequests := s.request.Type != spec.NoMessage && !d.l.event.Response && !d.c.Conventions.Denies(conventions.Requests)
-	if showsRequests && d.c.isReadFromStart && d.l.has(names.Match) && d.position(names.Match) > s.longest {
+	if showsRequests && d.c.WholeRun && d.c.isReadFromStart && d.l.has(names.Match) && d.position(names.Match) > s.longest {
 		d.raise("high match", fmt.Sprintf("%s acknowledges entry %d, and its lines bring it only %d", d.c.NameOf(s.id), d.position(names.Match), s.longest))
 	}
 }
 
-// effectOfTerm returns the role of a server that has entered the term of a message. c is the state on its line.
+// effectOfTerm returns the role and the vote of a server that has entered the term of a message. c is the state on its line.
 func (d *decoder) effectOfTerm(c spec.State) spec.State {
 	s := d.s
 	if c.CurrentTerm <= s.term || c.CurrentTerm != d.messageTerm() ||
 		d.timeoutNames() == 0 || s.stoodBlindly { // it may have entered that term by an election of its own
 		return spec.State{}
 	}
-	return inRole(spec.Follower)
+	return spec.State{Has: spec.HasRole | spec.HasVote, Role: spec.Follower}
 }
 
 // effectOfRequest returns what the answer to a request says about the state of its server.
@@ -190,7 +203,10 @@ func (d *decoder) effectOfRequest(x exchange, c spec.State) spec.State {
 	case x.result == spec.Fails && d.l.has(names.ReplyTerm):
 		setTerm(&effect, max(d.l.number[names.ReplyTerm], c.CurrentTerm))
 		return effect
-	case x.result != spec.Holds: // a server that has a leader may refuse a vote, and keep its term
+	case x.result == spec.Unknown: // it may have voted
+		forget(&effect, spec.HasVote)
+		return effect
+	case x.result == spec.Fails: // a server that has a leader may refuse a vote, and keep its term
 		return effect
 	case x.request == spec.RequestVoteRequest:
 		effect.Has, effect.VotedFor = effect.Has|spec.HasVote, x.peer.id

@@ -20,27 +20,31 @@ type earlyValues struct {
 	title string
 }
 
+// mayPrecedeStep reports whether this file judges the current line. Outside a whole run, an earlier line must have shown the habit.
+func (d *decoder) mayPrecedeStep() bool { return (d.c.WholeRun || d.c.logsEarly) && d.l.namesAction() }
+
 // afterStep returns the state after an action. c is the state on its line, and effect has the values that the action leaves.
 // A value that contradicts the effect stays, unless it is from before the step.
 func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	u, before := d.use, d.stateBefore(c)
 	d.readLog(&c)
+	d.testCandidacy(c)
 	changed := c.Has & effect.Has & differing(before, effect)
 	early := changed &^ differing(c, before) &^ u.showsAfter
-	if c.LastTerm > c.CurrentTerm || // no earlier state has an entry of a later term
-		c.LastTerm == c.CurrentTerm && c.Role == spec.Candidate && d.l.event.IsMessage() || // nor has a candidate one of its own term
-		d.l.isAfterStep() {
+	if d.followsStep(c) {
 		early = 0
 	}
 	if early != 0 {
 		d.noteEarlyValues(c, early)
 	}
 	if early&spec.HasTerm != 0 { // the rest belongs to that term
-		u.showsStateBefore = true
+		u.showsStateBefore, d.c.logsEarly = true, true
 		d.excuse(&c, c.Has)
 		setRole(&effect, spec.Follower)
 	}
-	u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
+	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 { // otherwise it is the effect of an earlier step
+		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
+	}
 	d.c.showsAfter |= u.showsAfter
 	d.excuse(&c, early)
 	if has(effect, spec.HasTerm) {
@@ -51,6 +55,31 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	return c
 }
+
+// testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
+func (d *decoder) testCandidacy(c spec.State) {
+	s := d.s
+	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
+	if c.Role == spec.Candidate && hasEnded && d.l.event.Receives && !d.c.logsEarly {
+		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), s.stood, s.role))
+	}
+}
+
+// followsStep reports whether the state c cannot be from before the step of its line.
+func (d *decoder) followsStep(c spec.State) bool {
+	switch {
+	case d.l.isAfterStep(), c.LastTerm > c.CurrentTerm: // no earlier state has an entry of a later term
+		return true
+	case !d.l.event.IsMessage():
+		return false
+	case c.CurrentTerm < d.messageTerm() && d.c.updatesFirst && !d.c.logsEarly: // the new term would have had its line
+		return true
+	}
+	return c.Role == spec.Candidate && c.LastTerm == c.CurrentTerm // a candidate has no entry of its own term
+}
+
+// followsWrite reports whether the action has shown the log from after its step.
+func (u *use) followsWrite() bool { return u.showsAfter&spec.HasLastIndex != 0 }
 
 // stateBefore returns the term, the role and the vote of the current server before a line that shows c.
 func (d *decoder) stateBefore(c spec.State) spec.State {
@@ -63,7 +92,7 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 		c.CurrentTerm < d.messageTerm() { // this step does not lead there
 		before.CurrentTerm = c.CurrentTerm
 	}
-	if d.l.event.IsMessage() && c.VotedFor == spec.Nil || // the line may stand between the new term and the vote
+	if d.l.event.Step == names.RequestVote && c.VotedFor == spec.Nil || // the line may stand between the new term and the vote
 		c.VotedFor == s.id { // a candidate's own vote needs no line
 		before.VotedFor = c.VotedFor
 	}
@@ -119,7 +148,10 @@ func (d *decoder) confirmEffect(c spec.State) {
 	if early.Has == 0 || d.hasEarlyValues || c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) == 0 {
 		return
 	}
-	if isOwnEffect := d.l.event.Step == names.UpdateTerm && has(early.State, spec.HasTerm); !isOwnEffect {
+	isOwnEffect := d.l.event.Step == names.UpdateTerm && has(early.State, spec.HasTerm) ||
+		d.l.event.Step == names.Restart || d.l.event.Step == names.BecomeLeader && d.l.title == early.title ||
+		early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
+	if !isOwnEffect {
 		conventions.Settle(&d.c.Recording, early.title)
 	}
 	early.Has = 0
@@ -131,7 +163,8 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 	u := d.use
 	d.readLog(c)
 	switch {
-	case !has(*c, spec.HasLastIndex) || u.showsAfter&spec.HasLastIndex != 0 || d.l.isAfterStep():
+	case !has(*c, spec.HasLastIndex) || u.followsWrite() || d.l.isAfterStep(),
+		d.l.has(names.PrevIndex) && c.LastIndex < d.position(names.PrevIndex): // it is too short before the step as well
 		return
 	case c.LastIndex < index && c.LastIndex == d.s.end:
 		d.noteEarlyValues(*c, spec.HasLastIndex)
@@ -142,8 +175,14 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 		}
 		return
 	}
-	d.record(spec.Observe, spec.State{Has: c.Has & logEnd, LastIndex: c.LastIndex, LastTerm: c.LastTerm})
-	d.excuse(c, logEnd)
+	fields := logEnd
+	if d.c.logsEarly { // the commit index changes after the term and the log
+		fields |= spec.HasCommit
+	}
+	before := *c
+	forget(&before, ^fields)
+	d.record(spec.Observe, before)
+	d.excuse(c, fields)
 	d.l.setText(names.Log, "")
 }
 
@@ -152,7 +191,8 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
-	if n := c.CommitIndex; n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
+	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
+	if n := c.CommitIndex; allPrecede || n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
 		d.excuse(c, spec.HasCommit)
 	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
 		return true

@@ -36,7 +36,7 @@ func (d *decoder) timeout(c spec.State) {
 	wasMisread := keepsTerm && !l.isStated()
 	s.stoodBy = l.title
 	if hasOldRole || repeatsOther || announces || wasMisread {
-		mayCampaign := s.role != spec.Leader && !s.observes
+		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
 		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun) // otherwise a pre-vote may follow, and fail
 		d.step(spec.Observe, c)
 		return
@@ -81,7 +81,7 @@ func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 // learnFirstTimeout takes the term of a request for a vote. A cluster may start in term 1, so if a candidate of that term asks
 // first in term 2, its Timeout has shown the term before the step.
 func (d *decoder) learnFirstTimeout(term uint64) {
-	if s := d.s; d.isAction() && s.stood == 1 && term == 2 && !d.c.hasSent(spec.RequestVoteRequest) {
+	if s := d.s; d.l.namesAction() && s.stood == 1 && term == 2 && !d.c.hasSent(spec.RequestVoteRequest) {
 		d.useOf(s.stoodBy).announces = spec.Holds
 	}
 }

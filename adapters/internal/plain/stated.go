@@ -23,7 +23,7 @@ func (d *decoder) keepOwnTerm(before uint64) {
 	case term < before:
 		d.showsFormerTerm(k, before)
 	case term < s.term: // the line shows the state before its step
-		d.use.showsStateBefore = true
+		d.use.showsStateBefore, d.c.logsEarly = true, true
 	default:
 		d.entersTerm(term)
 	}
