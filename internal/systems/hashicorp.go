@@ -112,7 +112,7 @@ var HashicorpRaft = &System{
 		},
 		{
 			Text:     "pipelining replication",
-			Pattern:  `(?:peer[= ]"?\{\w+ \S+ |"Address":")(?P<peer>[^\s}"]+)"?\}`,
+			Pattern:  `peer(?:[= ]"?\{\w+ \S+ |.*?"Address":")(?P<peer>[^\s}"]+)"?\}`,
 			Kind:     spec.Replicates,
 			Versions: "0.1 to 1.7",
 			Recorded: `2026-12-26T12:36:29.692Z [INFO]  storage.raft: pipelining replication: peer="{Voter n1 127.0.0.11:8201}"`,
