@@ -219,8 +219,9 @@ soak-joined:
 # Functions begin on a cache line. Otherwise the speed of gjson changes by a tenth with the size of the code before it.
 BENCH = go run -ldflags=-funcalign=64 ./internal/dev/bench
 
-bench-guard: build ## fail if a row of the benchmark is slower by half than in the last release
-	$(BENCH) -guard
+GUARD ?=
+bench-guard: build ## fail if a row of the benchmark is slower by half than in the last release; GUARD='-release 90093004 -rounds 15 -rows etcd'
+	$(BENCH) -guard $(GUARD)
 
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@$(BENCH)

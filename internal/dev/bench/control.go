@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,7 +14,7 @@ import (
 // releaseList has the commits of all releases, the oldest first.
 const releaseList = "internal/dev/api/releases.txt"
 
-// control is the last release, built on this machine. No figure from another machine can tell a slower machine from slower code.
+// control is a release, built on this machine. No figure from another machine can tell a slower machine from slower code.
 type control struct {
 	commit string
 	source string // its tree, with its program and its benchmark
@@ -25,9 +26,9 @@ func lastRelease(text string) string {
 	return commits[len(commits)-1]
 }
 
-// buildControl builds the last release in a folder.
-func buildControl(folder string) control {
-	commit := lastRelease(string(must(os.ReadFile(releaseList))))
+// buildControl builds a release in a folder, by default the last one.
+func buildControl(folder, release string) control {
+	commit := cmp.Or(release, lastRelease(string(must(os.ReadFile(releaseList)))))
 	c := control{commit, filepath.Join(folder, commit)}
 	printedBy(".", "git", "archive", "--prefix", commit+"/", "-o", c.source+".tar", commit)
 	printedBy(".", "tar", "-xf", c.source+".tar", "-C", folder)

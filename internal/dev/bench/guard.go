@@ -7,8 +7,10 @@ const (
 	attempts  = 3 // a busy machine can spoil one measurement; slow code spoils all
 )
 
-// guard compares this build with the last release, on this machine.
+// guard compares this build with a release, on this machine.
 type guard struct {
+	release string // empty for the last one
+	rounds  int
 	control control
 	failed  bool
 }
@@ -20,7 +22,7 @@ func (g *guard) workload(w workload, p *prepared) {
 		return
 	}
 	g.compare(w.name, func() float64 {
-		costs := inTurns(3, p.check, func() cost { return p.checkWith(released) })
+		costs := inTurns(g.rounds, p.check, func() cost { return p.checkWith(released) })
 		return costs[0].times(costs[1])
 	})
 }

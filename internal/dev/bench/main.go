@@ -19,27 +19,32 @@ const program = "bin/tracecheck"
 
 func main() {
 	guarding := flag.Bool("guard", false, "fail if a row is slower by half than in the last release")
+	release := flag.String("release", "", "the commit that -guard compares with, in place of the last release")
+	rounds := flag.Int("rounds", 3, "how often -guard runs each program on a large input; it takes the median")
 	rows := flag.String("rows", "", "measure only the rows whose names match")
 	watched := flag.Int("watcher", 0, "in place of all else, measure the memory of a watcher up to so many lines, and fail if it is not flat")
 	flag.Parse()
-	if !run(*guarding, *watched, regexp.MustCompile(*rows)) {
+	var g *guard
+	if *guarding {
+		g = &guard{release: *release, rounds: *rounds}
+	}
+	if !run(g, *watched, regexp.MustCompile(*rows)) {
 		os.Exit(1)
 	}
 }
 
-func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
+// run prints the tables if g is nil.
+func run(g *guard, watched int, rows *regexp.Regexp) (ok bool) {
 	dir := must(os.MkdirTemp("", "bench"))
 	defer os.RemoveAll(dir)
 	if watched > 0 {
 		return measureWatchers(dir, watched, rows)
 	}
 	var to sink = newTables()
-	if guarding {
-		to = &guard{control: buildControl(dir)}
-	}
 	// A child's peak memory starts at that of its parent. So run the commands while we are small.
 	large := allWorkloads()
-	if guarding {
+	if g != nil {
+		g.control, to = buildControl(dir, g.release), g
 		large = slices.Concat(large, ownWorkloads())
 	}
 	for _, w := range large {
