@@ -43,10 +43,14 @@ test-sweeps: bin/gotestsum ## take all samples through each delivery and rewrite
 	$(shortTests) -run '^$(sweeps)$$' $(sort $(dir $(shell grep -rlwE --include='*_test.go' '^func $(sweeps)' .)))
 	$(shortTests) -skip '$(ofReleases)' $(tools)
 
-# Each of these searches many inputs for a breach of one law, and takes seconds. A test that pins one condition does not belong here.
-sweepsOfStreams = Deliveries|JoinedDeliveries|ResentBatch|ResentWithoutTimes|TwoClustersInOnePipe|ClusterBuiltAgain|LessEvidence|RestartChangesNothing
-sweepsOfFiles = Laws|DraftsOfPrograms|ReplayOfSamples|ReplayKeepsNoRows|DecodedSamples|ReportsFollowTheirSchemas
-sweeps = Test($(sweepsOfStreams)|$(sweepsOfFiles)|HuntFindsABug)
+# Each of these searches many inputs, or a long one, for a breach of one law. A test that pins one condition does not belong here.
+ofTopics = Deliveries|JoinedDeliveries|ResentBatch|ResentWithoutTimes|KeyWithoutHeaders
+ofWatchers = TwoClustersInOnePipe|ClusterBuiltAgain|LessEvidence|RestartChangesNothing|FinishedLogsAreNotLate|BadDeliveries
+ofRewrites = Laws|Wrappers|FormsOfEvidence|FilesOfOneServerEach|DisturbedTraces|TextDamage|Subsets|FaultsInEachStyle
+ofOutputs = DraftsOfPrograms|ReplayOfSamples|DecodedSamples|ReportsFollowTheirSchemas|SameReportOnAnyCores
+ofModels = Models|Behaviours|StruckLines|MixturesOfEtcd|MixturesOfSimulated|SingleSimulatedClusters|SpecRaft
+ofLongRuns = HuntFindsABug|ReplayKeepsNoRows|EndlessWatch|AFollowedQuorumDoesNotGrow
+sweeps = Test($(ofTopics)|$(ofWatchers)|$(ofRewrites)|$(ofOutputs)|$(ofModels)|$(ofLongRuns))
 
 # The simulators, benchmarks and scripts of CI. The tests of the layers and of the manual are quick, and any change may fail them.
 tools = $(filter-out %/layers %/doctest,$(shell go list ./internal/dev/...))
