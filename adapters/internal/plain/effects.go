@@ -45,6 +45,9 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 { // otherwise it is the effect of an earlier step
 		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
 	}
+	if d.followsUpdate() {
+		u.showsAfter |= spec.HasTerm
+	}
 	d.c.showsAfter |= u.showsAfter
 	d.excuse(&c, early)
 	if has(effect, spec.HasTerm) {
@@ -72,10 +75,14 @@ func (d *decoder) followsStep(c spec.State) bool {
 		return true
 	case !d.l.event.IsMessage():
 		return false
-	case c.CurrentTerm < d.messageTerm() && d.c.updatesFirst && !d.c.logsEarly: // the new term would have had its line
-		return true
 	}
 	return c.Role == spec.Candidate && c.LastTerm == c.CurrentTerm // a candidate has no entry of its own term
+}
+
+// followsUpdate reports whether the term of the current message has just had its own line, so that this action shows the new term.
+func (d *decoder) followsUpdate() bool {
+	hasJustUpdated := d.s.hasJustEntered && d.s.role == spec.Follower && d.c.updatesFirst
+	return hasJustUpdated && !d.c.logsEarly && d.l.event.IsMessage() && d.messageTerm() == d.s.term
 }
 
 // followsWrite reports whether the action has shown the log from after its step.
@@ -192,7 +199,8 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	if n := c.CommitIndex; allPrecede || n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
+	exceedsLog := has(*c, spec.HasLastIndex) && c.CommitIndex > c.LastIndex // that is a fault before the crash too
+	if n := c.CommitIndex; allPrecede && !exceedsLog || n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
 		d.excuse(c, spec.HasCommit)
 	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
 		return true
