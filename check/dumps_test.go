@@ -253,3 +253,27 @@ func TestQuorumStateBesideTheLogs(t *testing.T) {
 	assert.Contains(t, gistOf(with("node2", 2, 7)), "I01")
 	assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOf(with("elsewhere", 2, 7)))
 }
+
+func TestQuorumStatesOfOneClusterIDNeedNoGuess(t *testing.T) {
+	logs := unpackedFiles(t, "testdata/side-by-side/*/server.log.gz")
+	for i := range logs {
+		logs[i].Name = fmt.Sprintf("logs/node%d/server.log", i+1)
+	}
+	alone := gistOf(reportsOn(t, logs, nil))
+	for _, name := range []string{"quorum-state", "__cluster_metadata-0/quorum-state"} {
+		disk := func(node, leader, epoch int) []inputtest.File {
+			folder := fmt.Sprintf("disks/%d/", node)
+			return []inputtest.File{
+				{Name: folder + name, Text: fmt.Appendf(nil, `{"leaderId":%d,"leaderEpoch":%d,"votedId":-1,"data_version":1}`, leader, epoch)},
+				{Name: folder + "meta.properties", Text: fmt.Appendf(nil, "version=1\ncluster.id=VnqVMemAbr0wye9n3vQFOQ\nnode.id=%d\n", node)},
+			}
+		}
+		with := func(leader, epoch int) []string {
+			return gistOf(reportsOn(t, slices.Concat(logs, disk(1, 3, 7), disk(2, leader, epoch)), nil))
+		}
+		assert.Contains(t, with(2, 7), "I01", name)
+		for _, agreeing := range [][]string{with(3, 7), with(-1, 7), with(2, 99)} {
+			assert.Equal(t, alone, agreeing, name)
+		}
+	}
+}

@@ -1,9 +1,12 @@
 package find
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	kraftlog "github.com/tracecheck/tracecheck/adapters/kraft"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
@@ -20,7 +23,7 @@ func attachStates(disks, logs []*Trace) (rest []*Trace) {
 			quorums, _ := nearestLogs(f, logs)
 			return !f.HasOnlyState() || len(quorums) != 1
 		}
-		if t.Disks == nil || slices.ContainsFunc(t.Disks, staysApart) {
+		if t.Disks == nil || slices.ContainsFunc(t.Disks, staysApart) || proveTwoLeaders(t.Disks) {
 			rest = append(rest, t)
 			continue
 		}
@@ -30,6 +33,27 @@ func attachStates(disks, logs []*Trace) (rest []*Trace) {
 		}
 	}
 	return rest
+}
+
+// proveTwoLeaders reports whether the states of one cluster.id name two leaders of an epoch. That needs no log, and among logs it
+// would rest on the guesses that have joined those.
+func proveTwoLeaders(states []*metadatalog.Folder) bool {
+	leaders := map[int64]int64{} // by epoch
+	for _, f := range states {
+		text, err := os.ReadFile(f.Path)
+		if err != nil { // the path is that of its folder; the check reports any other error
+			text, _ = os.ReadFile(filepath.Join(f.Path, "quorum-state"))
+		}
+		epoch, leader := gjson.GetBytes(text, "leaderEpoch").Int(), gjson.GetBytes(text, "leaderId").Int()
+		if f.Cluster == "" || leader < 0 {
+			continue
+		}
+		if other, isKnown := leaders[epoch]; isKnown && other != leader {
+			return true
+		}
+		leaders[epoch] = leader
+	}
+	return false
 }
 
 // nearestLogs returns the innermost folder around a state that has logs, and their traces.
