@@ -34,6 +34,7 @@ func TestEveryDirectoryOfAPartitionHasALine(t *testing.T) {
 	// The rest is synthetic. Broker 1 still lists the partition, and broker 3 is no replica.
 	require.NoError(t, os.Rename(future, stray))
 	require.JSONEq(t, `[[1,"unknown"],[2,"less"],[3,"stray","most"]]`, lines())
+	require.Empty(t, onlyReport(t, stray).InDoubt, "by itself, it is no replica that holds nothing")
 	require.NoError(t, os.Rename(stray+"/partition.metadata", stray+"/id"))
 	require.JSONEq(t, `[[1,"unknown"],[2,"less"],[3,"stray","most"]]`, lines(), "without its topic id")
 	require.NoError(t, os.Rename(stray+"/id", stray+"/partition.metadata"))

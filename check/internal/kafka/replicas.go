@@ -114,6 +114,9 @@ func (d *Data) AddFormatted(dir *logdir.Dir) {
 // Partitions yields those on the disks, for [census.WithoutMetadata].
 func (d *Data) Partitions(yield func(*census.Partitions) bool) {
 	for _, c := range d.all {
+		if asideOf(c.name) != "" { // it was given by itself, and its name is that of no partition
+			continue
+		}
 		ids := lists.Map(lists.Filter(c.parts, isReplica), func(part *logdir.Partition) int32 { return int32(broker(part)) })
 		slices.Sort(ids)
 		p := &census.Partitions{TopicID: c.topic, Replicas: slices.Compact(ids)}
