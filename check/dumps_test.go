@@ -219,6 +219,17 @@ func TestAMissingSegmentIsDamage(t *testing.T) {
 		assert.Equal(t, 3, r.ExitCode())
 		assert.Contains(t, r.Findings[0].Message, "ledger-0 has no segment")
 	})
+	t.Run("under another name", func(t *testing.T) {
+		lostTopic(t)
+		require.NoError(t, os.WriteFile("node10/ledger-0/leader-epoch-checkpoint", []byte("0\n1\n0 0\n"), 0o600))
+		for node, partition := range map[string]string{"node1": metadataLog, "node10": "ledger-0"} {
+			segment := filepath.Join(node, partition, "00000000000000000000.log")
+			require.NoError(t, os.Rename(segment, segment+".swap"))
+			r := onlyReport(t, node)
+			require.Equal(t, 3, r.ExitCode(), node)
+			assert.Contains(t, r.Findings[0].Message, "renamed", node)
+		}
+	})
 	for _, aside := range []string{"stray", "future"} {
 		t.Run("not of a "+aside+" log", func(t *testing.T) {
 			lostTopic(t)

@@ -149,7 +149,7 @@ func (n *node) continueWith(part *Folder) {
 func (n *node) begin() {
 	if len(n.part.segments) == 0 {
 		if len(n.part.epochs) > 0 { // whatever a node deletes, it keeps an active segment
-			n.waiting = append(n.waiting, ingest.Row{Lost: true, Aside: "leader-epoch-checkpoint lists records, but there is no segment; the *.log files were deleted, or not copied"})
+			n.waiting = append(n.waiting, ingest.Row{Lost: true, Aside: "leader-epoch-checkpoint lists records, but there is no segment; the *.log files were deleted, renamed, compressed, or not copied"})
 		}
 		return
 	}

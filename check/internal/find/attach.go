@@ -111,7 +111,7 @@ func withoutSegments(partitions []*logdir.Partition) (left assume.Omissions) {
 		hadSegment := p.Dir.High[p.Name] > 0
 		p.Epochs(func(int64, int64) { hadSegment = true })
 		if hadSegment {
-			left.Add(assume.Unreadable, p.Path+" has no segment, although its checkpoints show that it had one; the *.log files were deleted, or not copied")
+			left.Add(assume.Unreadable, p.Path+" has no segment, although its checkpoints show that it had one; the *.log files were deleted, renamed, compressed, or not copied")
 		}
 	}
 	return left
