@@ -28,7 +28,7 @@ func (d *decoder) mayPrecedeStep() bool { return (d.c.WholeRun || d.c.logsEarly)
 func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	u, before := d.use, d.stateBefore(c)
 	d.readLog(&c)
-	d.testCandidacy(c)
+	d.testCandidacy(&c, effect)
 	changed := c.Has & effect.Has & differing(before, effect)
 	early := changed &^ differing(c, before) &^ u.showsAfter
 	if d.followsStep(c) {
@@ -60,11 +60,21 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 }
 
 // testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
-func (d *decoder) testCandidacy(c spec.State) {
+// A handler may have read the role before it stepped down, so that role leaves c, unless the action is known to show it otherwise.
+func (d *decoder) testCandidacy(c *spec.State, effect spec.State) {
 	s := d.s
+	if c.Role != spec.Candidate || !d.l.event.Receives {
+		return
+	}
 	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
-	if c.Role == spec.Candidate && hasEnded && d.l.event.Receives && !d.c.logsEarly {
-		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), s.stood, s.role))
+	hasSteppedDown := s.role == spec.Follower && (hasEnded || s.hasJustEntered && s.stood != 0) && c.CurrentTerm == s.term
+	hasHabit := (d.use.showsBefore|d.use.showsAfter)&spec.HasRole != 0
+	mayBeOldRole := hasSteppedDown && effect.Role == spec.Follower && !hasHabit && !d.followsStep(*c)
+	if mayBeOldRole {
+		d.excuse(c, spec.HasRole)
+	}
+	if mayBeOldRole || hasEnded && !d.c.logsEarly {
+		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), c.CurrentTerm, s.role))
 	}
 }
 
