@@ -59,7 +59,10 @@ func (d *decoder) changesRole(c spec.State) {
 	switch l.event.Step {
 	case names.UpdateTerm:
 		setTerm(&effect, l.number[names.MessageTerm])
-		d.c.updatesFirst = effect.CurrentTerm > s.heard
+		s.updatedBy = spec.Nil
+		if sender := d.peer(names.From); sender != nil && effect.CurrentTerm > s.heard {
+			s.updatedBy = sender.id
+		}
 	case names.BecomeLeader:
 		d.testVotes()
 	}

@@ -91,8 +91,12 @@ func (d *decoder) followsStep(c spec.State) bool {
 
 // followsUpdate reports whether the term of the current message has just had its own line, so that this action shows the new term.
 func (d *decoder) followsUpdate() bool {
-	hasJustUpdated := d.s.hasJustEntered && d.s.role == spec.Follower && d.c.updatesFirst
-	return hasJustUpdated && !d.c.logsEarly && d.l.event.IsMessage() && d.messageTerm() == d.s.term
+	hasJustUpdated := d.s.hasJustEntered && d.s.role == spec.Follower
+	if !hasJustUpdated || d.c.logsEarly || !d.l.event.IsMessage() || d.messageTerm() != d.s.term {
+		return false
+	}
+	sender := d.peer(names.From) // another server's message may have brought that term
+	return sender != nil && sender.id == d.s.updatedBy
 }
 
 // followsWrite reports whether the action has shown the log from after its step.
