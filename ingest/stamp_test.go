@@ -71,7 +71,7 @@ func TestYearOfRedis(t *testing.T) {
 
 func FuzzStamps(f *testing.F) {
 	f.Add([]byte("2026-12-01T05:17:20.503Z"), []byte(`{"ts":1796102240.503}`))
-	for _, rest := range []string{".7Z", ".1234567Z", ".123456789Z", ".Z", ",5Z", ".5+01:00", "Z"} {
+	for _, rest := range []string{".7Z", ".789Z", ".7x9Z", ".789+01:00", ".1234567Z", ".123456789Z", ".Z", ",5Z", ".5+01:00", "Z"} {
 		f.Add([]byte("2026-12-01T05:17:20.503Z a line"), []byte("2026-12-01T05:17:20"+rest+" another line"))
 	}
 	for _, lead := range []string{`{"level":"debug","ts":"`, `{"level":"err","ts":"`, `{"level":"debug","at":"`, `{"level":"notice","ts":"`} {

@@ -98,7 +98,8 @@ func (r *reader) lookAhead(head [][]byte) {
 // isFlatEvent is a quick guess whether a line goes to the reader of events.
 func isFlatEvent(text []byte) bool {
 	has := func(key string) bool { return gjson.GetBytes(text, key).Exists() }
-	return has("currentTerm") && (has("action") || has("event"))
+	mayHaveKey := bytes.Contains(text, []byte(`Term"`)) // much faster than parsing a long log
+	return mayHaveKey && has("currentTerm") && (has("action") || has("event"))
 }
 
 // mayBeState reports whether a line with the name of an action may still go to the reader of states.

@@ -110,6 +110,10 @@ func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
 	if f.Rule.Quality() || !isCompared(rec) || !d.mayBeResent() {
 		return
 	}
+	if d.skipsRepeats {
+		d.needsRepeats = true
+		return
+	}
 	nearest, copies := 1, 0
 	switch {
 	case d.trace.adapter.Against != "": // a step that is taken twice is the very fault that many specifications look for
