@@ -39,18 +39,18 @@ test: bin/gotestsum ## run the tests, without the sweeps, the long searches and 
 	go list -export ./cmd/tracecheck >/dev/null
 	$(shortTests) -skip '$(ofReleases)|^$(sweeps)$$' $(filter-out $(tools),$(shell go list ./...))
 
-test-sweeps: bin/gotestsum ## take all samples through each delivery and rewrite, hunt with real processes, and test the tools
+test-sweeps: bin/gotestsum ## take all samples through each delivery and rewrite, run the scripts and a hunt with real processes, and test the tools
 	$(shortTests) -run '^$(sweeps)$$' $(sort $(dir $(shell grep -rlwE --include='*_test.go' '^func $(sweeps)' .)))
 	$(shortTests) -skip '$(ofReleases)' $(tools)
 
-# Each of these searches many inputs or a long one, or builds a program of its own. A test that pins one condition does not belong here.
+# Each of these searches many inputs or a long one, or builds a program of its own. The tests that pin the rules stay in `make test`.
 ofTopics = Deliveries|JoinedDeliveries|ResentBatch|ResentWithoutTimes|KeyWithoutHeaders
 ofWatchers = TwoClustersInOnePipe|ClusterBuiltAgain|LessEvidence|RestartChangesNothing|FinishedLogsAreNotLate|BadDeliveries
 ofRewrites = Laws|Wrappers|FormsOfEvidence|FilesOfOneServerEach|DisturbedTraces|TextDamage|Subsets|FaultsInEachStyle|UnreadableIsNoPass
 ofOutputs = DraftsOfPrograms|ReplayOfSamples|DecodedSamples|ReportsFollowTheirSchemas|SameReportOnAnyCores|SeedsReachEveryAdapter
 ofModels = Models|Behaviours|StruckLines|MixturesOfEtcd|MixturesOfSimulated|SingleSimulatedClusters|SpecRaft|ShortMixtures|DirectedModels
 ofRecordings = Libraries|Programs|PublishedBugs|KafkaRecordings|KRaftRecordings|KRaftChangedRecordings|Etcdraft|HealthOfLateLogs
-ofLongRuns = HuntFindsABug|FromOutside|ReplayKeepsNoRows|EndlessWatch|AFollowedQuorumDoesNotGrow
+ofLongRuns = HuntFindsABug|Scripts|FromOutside|ReplayKeepsNoRows|EndlessWatch|AFollowedQuorumDoesNotGrow
 sweeps = Test($(ofTopics)|$(ofWatchers)|$(ofRewrites)|$(ofOutputs)|$(ofModels)|$(ofRecordings)|$(ofLongRuns))
 
 # The simulators, benchmarks, scripts of CI and code to copy. The tests of the layers and of the manual are quick, and any change may fail them.
