@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"bytes"
-	"time"
 	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
@@ -394,7 +393,7 @@ func syslog(_ *Stamps, line []byte, at int) (Stamp, bool) {
 		return Stamp{}, false
 	}
 	nanos, grain, _ := fraction(line, at+15)
-	return Stamp{(daysOf(1970, int64(month/3+1), day)*86400+seconds)*1e9 + nanos, grain}, true
+	return Stamp{timeOn(noYear, int64(month/3+1), day, seconds*1e9+nanos), grain}, true
 }
 
 // klog reads I1201 05:17:20.123456, and with the year as CockroachDB writes it, I261201 05:17:20.123456.
@@ -402,7 +401,7 @@ func klog(_ *Stamps, line []byte, at int) (Stamp, bool) {
 	if at+14 > len(line) || bytes.IndexByte([]byte("IWEFD"), line[at]) < 0 {
 		return Stamp{}, false
 	}
-	year := int64(1970)
+	year := int64(noYear)
 	if y, ok := number(line, at+1, 2); ok && line[at+5] != ' ' && line[at+7] == ' ' {
 		year = 2000 + y
 		at += 2
@@ -417,7 +416,7 @@ func klog(_ *Stamps, line []byte, at int) (Stamp, bool) {
 		return Stamp{}, false
 	}
 	nanos, grain, _ := fraction(line, at+14)
-	return Stamp{(daysOf(year, month, day)*86400+seconds)*1e9 + nanos, grain}, true
+	return Stamp{timeOn(year, month, day, seconds*1e9+nanos), grain}, true
 }
 
 // redis reads 01 Dec 2026 05:17:20.503. Redis before 5.0 leaves out the year. So did RedisRaft in 2020, between the lines of a
@@ -444,17 +443,7 @@ func redis(s *Stamps, line []byte, at int) (Stamp, bool) {
 	}
 	s.year, s.month = year, month
 	nanos, grain, _ := fraction(line, at+8)
-	return Stamp{(daysOf(max(year, 1970), month, day)*86400+seconds)*1e9 + nanos, grain}, true
-}
-
-// HasYear reports whether the stamp has a year.
-func (s Stamp) HasYear() bool { return s.Time >= 400*86400*1e9 }
-
-// InYear adds a year to a stamp that has none.
-func (s Stamp) InYear(year int) Stamp {
-	t := time.Unix(0, s.Time).UTC()
-	s.Time += time.Date(year, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC).Sub(time.Date(1970, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC)).Nanoseconds()
-	return s
+	return Stamp{timeOn(max(year, noYear), month, day, seconds*1e9+nanos), grain}, true
 }
 
 // Logged is [Stamps.Of] for a line that may be no line of the log, but a heading or a remark that says when the log was

@@ -14,13 +14,6 @@ func InYearNear(stamp ingest.Stamp, other int64) ingest.Stamp {
 	if stamp.HasYear() || stamp.Time == 0 || other-stamp.Time < year/2 {
 		return stamp
 	}
-	years := int(math.Round(float64(other-stamp.Time) / float64(year)))
-	date := time.Unix(0, stamp.Time).UTC().AddDate(years, 0, 0)
-	// 1970 has no 29 February, so that was read as 1 March.
-	eve := date.AddDate(0, 0, -1)
-	if isNearer := date.UnixNano()-other > int64(12*time.Hour); isNearer && eve.Month() == time.February && eve.Day() == 29 {
-		date = eve
-	}
-	stamp.Time = date.UnixNano()
-	return stamp
+	stamp.Time %= int64(365 * 24 * time.Hour) // an earlier call may have moved it to 1971
+	return stamp.InYear(1970 + int(math.Round(float64(other-stamp.Time)/float64(year))))
 }
