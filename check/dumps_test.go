@@ -247,6 +247,28 @@ func TestAMissingSegmentIsDamage(t *testing.T) {
 	})
 }
 
+func TestNamedLogBesideTheReplicas(t *testing.T) {
+	for _, aside := range []string{"stray", "future"} {
+		t.Run(aside, func(t *testing.T) {
+			disks := t.TempDir()
+			require.NoError(t, os.CopyFS(disks, os.DirFS("../samples/kafka-partitions/4.4-failover/trace")))
+			t.Chdir(disks)
+			folder := "node3/idem-0.831d10498ef442b6aed9475a4109e197-" + aside
+			require.NoError(t, os.CopyFS(folder, os.DirFS("node3/idem-0")))
+			assert.Equal(t, 0, onlyReport(t, "node3/idem-0", folder).ExitCode())
+
+			segment := folder + "/00000000000000000000.log"
+			data, err := os.ReadFile(segment)
+			require.NoError(t, err)
+			data[65] ^= 0xff
+			require.NoError(t, os.WriteFile(segment, data, 0o600))
+			assert.Equal(t, 3, onlyReport(t, "node3/idem-0", folder).ExitCode())
+			assert.Equal(t, 3, onlyReport(t, "node3/idem-0", segment).ExitCode())
+			assert.Equal(t, 0, onlyReport(t, "node3").ExitCode(), "it is no part of the broker's data")
+		})
+	}
+}
+
 func TestQuorumStateBesideTheLogs(t *testing.T) {
 	var logs []inputtest.File
 	for i, f := range unpackedFiles(t, "testdata/side-by-side/*/server.log.gz") {

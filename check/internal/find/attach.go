@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
 // partitions takes Kafka's partition folders and segment files out of paths. It leaves the metadata log in rest.
@@ -51,7 +52,8 @@ func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []
 
 // attach adds the partitions of each cluster to a trace. It prefers the trace of the brokers' logs, so that a loss that
 // both show is reported once. Next best is the trace of the metadata logs, and then a new trace.
-func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
+func (o *Options) attach(found []*logdir.Partition, files map[string]file, traces []*Trace) []*Trace {
+	isNamed := func(p *logdir.Partition) bool { return !files[p.Path].found }
 	clusters := map[string][]*logdir.Partition{}
 	var order []string
 	for _, p := range found {
@@ -77,7 +79,7 @@ func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 				}
 			}
 		}
-		data := kafka.New(clusters[id], folders)
+		data := kafka.New(clusters[id], folders, lists.Filter(clusters[id], isNamed)...)
 		hasMetadata := to != nil
 		if hasMetadata {
 			to.Replicas = data

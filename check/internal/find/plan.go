@@ -34,7 +34,7 @@ func (o *Options) plan(files []file) (traces []*Trace, note string, err error) {
 	if len(found)+len(texts)+len(formatted) > 0 {
 		defer func() {
 			if err == nil {
-				traces = o.attachTexts(texts, attachFormatted(formatted, o.attach(found, traces)))
+				traces = o.attachTexts(texts, attachFormatted(formatted, o.attach(found, byPath, traces)))
 			}
 		}()
 	}

@@ -116,7 +116,9 @@ func (s *Search) tracesOfRun(logs []Input) (traces []*Trace, apart string, err e
 	o.Servers = map[string]string{}
 	var files []file
 	for _, in := range logs {
-		files = append(files, s.file(in.File))
+		f := s.file(in.File)
+		f.found = in.Found
+		files = append(files, f)
 		if in.Server != "" {
 			o.Servers[in.Path] = in.Server
 		}

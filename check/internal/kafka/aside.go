@@ -10,7 +10,7 @@ import (
 )
 
 // This file finds the folders that a broker keeps beside its replicas. A future one is being filled by a move between its disks, and a
-// stray one is no longer assigned to it. No rule judges them, but they may have the only copy of some records.
+// stray one is no longer assigned to it. They are compared with no replica, but may have the only copy of some records.
 
 var asideName = regexp.MustCompile(`^(.+-\d+)(?:\.[0-9a-f]{32})?-(future|stray)$`)
 
@@ -32,16 +32,19 @@ func asideOf(path string) string {
 	return ""
 }
 
-// splitAside separates such folders from the replicas, and gives them the names of their partitions.
-func splitAside(parts []*logdir.Partition) (replicas, aside []*logdir.Partition) {
+// splitAside separates such folders from the replicas, and gives them the names of their partitions. One that the user has named is
+// also judged by itself, under the name of its folder.
+func splitAside(parts, named []*logdir.Partition) (judged, aside []*logdir.Partition) {
 	for _, part := range parts {
-		if m := asideName.FindStringSubmatch(part.Name); m != nil {
+		m := asideName.FindStringSubmatch(part.Name)
+		if m != nil {
 			renamed := *part
 			renamed.Name = m[1]
 			aside = append(aside, &renamed)
-		} else {
-			replicas = append(replicas, part)
+		}
+		if m == nil || slices.Contains(named, part) {
+			judged = append(judged, part)
 		}
 	}
-	return replicas, aside
+	return judged, aside
 }
