@@ -176,7 +176,12 @@ func (out *outcome) addProof(obj *object) {
 	f.Message, f.Pos = t.message(), out.position(culprit.end)
 	hidden.SetProvesLoss(f, proof.Anomaly == linear.LostWrite)
 	f.Help = out.test.meanwhile(out.ops[proof.Ops[0].Source], culprit, out.options.Story)
-	if node, stated := out.test.node(culprit); stated && proof.Missed != nil && f.Help == node+" answered" {
+	node, stated := out.test.node(culprit)
+	switch {
+	case !stated || proof.Missed == nil || f.Help != node+" answered":
+	case proof.MissedMayBeStale:
+		f.Help += ". The two values may have been written in either order, so either this answer or the earlier read came from an outdated state"
+	default:
 		f.Help += " from an outdated state. It may have lost entries, or have answered as a deposed leader, or as a new one that had not yet " +
 			"committed an entry of its own term"
 	}

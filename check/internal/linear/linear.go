@@ -74,6 +74,9 @@ type Proof struct {
 	// Missed precedes Culprit, which should have seen its effect. It is set for a StaleRead and a LostWrite.
 	Missed *Op
 
+	// MissedMayBeStale: Missed is a read, and its value may as well have been written before the culprit's.
+	MissedMayBeStale bool
+
 	Element string // of a set: the element that the culprit lacks, or should lack
 
 	// Whole: the budget ended before the proof was small, so Ops has only the culprit.

@@ -235,3 +235,20 @@ func TestStaleReadsOfAReplacedValue(t *testing.T) {
 	require.Equal(t, StaleRead, judge("b"))
 	require.Equal(t, LostWrite, judge(""))
 }
+
+// TestStaleReadOfAnOverlappingWrite: a deposed leader confirms its write late, and answers a read with it. Nothing is lost, although
+// no later read finds that value.
+func TestStaleReadOfAnOverlappingWrite(t *testing.T) {
+	judge := func(call int64, reads ...string) *Proof {
+		ops := []*Op{{Kind: Write, Value: "b", Call: 0, Return: 2}, {Kind: Write, Value: "a", Call: call, Return: 5}}
+		for i, value := range reads {
+			ops = append(ops, &Op{Kind: Read, Value: value, Call: int64(6 + 2*i), Return: int64(7 + 2*i)})
+		}
+		return Register(ops, "", ample).Proof
+	}
+	require.Equal(t, StaleRead, judge(1, "a", "b", "b").Anomaly)
+	require.True(t, judge(1, "a", "b", "b").MissedMayBeStale)
+	require.Equal(t, LostWrite, judge(1, "a", "a", "b", "b").Anomaly, "two reads have seen it last")
+	require.Equal(t, LostWrite, judge(3, "a", "b", "b").Anomaly, "it was written last")
+	require.False(t, judge(3, "a", "b", "b").MissedMayBeStale)
+}

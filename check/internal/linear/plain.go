@@ -141,6 +141,9 @@ func (t *timeline) refute(o *Op) *Proof {
 		return nil
 	}
 	proof := &Proof{Anomaly: StaleRead, Ops: append(grounds, missed, o), Culprit: o, Missed: missed}
+	if from := t.origins[missed.Value]; missed.Kind == Read && from != nil {
+		proof.MissedMayBeStale = from.writes[0].Call <= by
+	}
 	sortByCall(proof.Ops)
 	return proof
 }
@@ -196,7 +199,7 @@ func allFindNothing(reads []*Op) bool {
 // way to tell, unless the value had been read and the register was empty from then on.
 func isLost(ops []*Op, p *Proof) bool {
 	reads, wasRead := readsWithout(ops, p, func(value string) bool { return value == p.Missed.Value })
-	if len(reads) < readsForLoss {
+	if len(reads) < readsForLoss || p.MissedMayBeStale && isLegalWithout(ops, p.Missed, p.Culprit) {
 		return false
 	}
 	written, other := int64(beforeAll), int64(beforeAll) // when the last write of it, and of another value, returned
@@ -210,4 +213,10 @@ func isLost(ops []*Op, p *Proof) bool {
 		}
 	}
 	return written > other || written != beforeAll && wasRead && allFindNothing(reads)
+}
+
+// isLegalWithout reports whether only one operation refutes what another has found.
+func isLegalWithout(ops []*Op, witness, o *Op) bool {
+	others := slices.DeleteFunc(slices.Clone(ops), func(other *Op) bool { return other == witness })
+	return newTimeline(others, "").refute(o) == nil // a write has given o its value, so the initial one does not matter
 }
