@@ -35,7 +35,10 @@ var (
 	testRunner = kind{"the output of a test", false, detectRunner}
 )
 
-func hasHeader(line []byte) bool { return bytes.Contains(line, []byte(`"tracecheck":`)) }
+// hasHeader looks for the end of the key first. A search that begins with a quotation mark is slow in JSON.
+func hasHeader(line []byte) bool {
+	return bytes.Contains(line, []byte(`k":`)) && bytes.Contains(line, []byte(`"tracecheck":`))
+}
 
 func hasRecord(line []byte) bool { return bytes.Contains(line, []byte(`{"`)) && !hasHeader(line) }
 
