@@ -252,3 +252,17 @@ func TestStaleReadOfAnOverlappingWrite(t *testing.T) {
 	require.Equal(t, LostWrite, judge(3, "a", "b", "b").Anomaly, "it was written last")
 	require.False(t, judge(3, "a", "b", "b").MissedMayBeStale)
 }
+
+// TestLostSwapThatOverlapsAWrite: a swap comes after the write whose value it has found, whatever their times.
+func TestLostSwapThatOverlapsAWrite(t *testing.T) {
+	for expected, want := range map[string]Anomaly{"b": LostWrite, "": StaleRead} {
+		proof := Register([]*Op{
+			{Kind: Write, Value: "b", Call: 0, Return: 2},
+			{Kind: Swap, Expected: expected, Value: "a", Call: 1, Return: 5},
+			{Kind: Read, Value: "a", Call: 6, Return: 7},
+			{Kind: Read, Value: "b", Call: 8, Return: 9},
+			{Kind: Read, Value: "b", Call: 10, Return: 11},
+		}, "", ample).Proof
+		require.Equal(t, want, proof.Anomaly, expected)
+	}
+}

@@ -142,7 +142,9 @@ func (t *timeline) refute(o *Op) *Proof {
 	}
 	proof := &Proof{Anomaly: StaleRead, Ops: append(grounds, missed, o), Culprit: o, Missed: missed}
 	if from := t.origins[missed.Value]; missed.Kind == Read && from != nil {
-		proof.MissedMayBeStale = from.writes[0].Call <= by
+		first := from.writes[0]
+		hasReplacedIt := len(from.writes) == 1 && first.Kind == Swap && first.Expected == value
+		proof.MissedMayBeStale = first.Call <= by && !hasReplacedIt
 	}
 	sortByCall(proof.Ops)
 	return proof
