@@ -19,7 +19,7 @@ func timeOn(year, month, day, nanos int64) int64 {
 			nanos += leapDayMark
 		}
 	}
-	return days*86400*1e9 + nanos
+	return max(days*86400*1e9+nanos, 1) // 0 would mean that a line at the stroke of New Year has no time
 }
 
 // HasYear reports whether the stamp has a year.
