@@ -140,6 +140,7 @@ func (f *Folding) continues(row []byte) bool {
 	if len(row) == 0 || row[0] == '\t' || isOfTable(row) || f.first(row) || shape.Like(row, "==> ") || shape.Like(row, "panic: ") {
 		return false
 	}
+	row = bytes.TrimPrefix(row, []byte("    "))   // as Consul and Nomad indent their lines
 	return !shape.Object(row) || !json.Valid(row) // a line of JSON may begin with any key
 }
 

@@ -17,7 +17,7 @@ var (
 	stern        = kind{"the logs of pods", true, most(2, cutStern)}             // db-0 db line
 	grep         = kind{"lines of several files", true, most(2, cutGrep)}        // n1.log:line
 	grepNumbered = kind{"lines of several files", true, detectGrepNumbered}      // n1.log:12:line
-	syslog       = kind{"the journal or syslog", true, most(2, cutSyslog)}       // Mar 01 10:00:01 n1 db[7]: line
+	syslog       = kind{"the journal or syslog", true, most(1, cutSyslog)}       // Mar 01 10:00:01 n1 db[7]: line
 	syslog5424   = kind{"syslog", true, most(1, cutSyslog5424)}                  // <14>1 TIME n1 db 7 - - line
 	logcli       = kind{"the output of logcli", true, most(1, cutLogcli)}        // TIME {pod="db-0"} line
 	tagged       = kind{"lines with the name of their host", true, detectTagged} // n1: line
