@@ -272,6 +272,33 @@ func TestAFileThatIsNamedTwice(t *testing.T) {
 	assert.Equal(t, onlyReport(t, "trace.ndjson").Lines, onlyReport(t, "trace.ndjson", "./trace.ndjson", folder).Lines)
 }
 
+// TestAPieceThatIsSpeltOtherwise: the middle piece is named first, by another path than that of its folder.
+func TestAPieceThatIsSpeltOtherwise(t *testing.T) {
+	for _, sample := range []string{"etcd-server/3.7-mixed", "etcd-server/3.4-old-copies"} {
+		t.Run(sample, func(t *testing.T) {
+			whole, folder := sampleFiles(t, sample+"/trace/*"), t.TempDir()
+			want := gistOf(reportsOn(t, whole, nil))
+			require.NoError(t, inputtest.Save(folder, append(rotatedAt(whole[0], 0, 60, 120), whole[1:]...)))
+			t.Chdir(folder)
+			for _, piece := range []string{"./n1.log.1", filepath.Join(folder, "n1.log.1")} {
+				assert.Equal(t, want, gistOf([]*report.Report{onlyReport(t, piece, ".")}), piece)
+			}
+		})
+	}
+}
+
+// TestAJournalThatWasJustRotated: a piece of one line loses its prefix as the others do.
+func TestAJournalThatWasJustRotated(t *testing.T) {
+	for _, sample := range []string{"hashicorp/nomad-1.11-mixed", "hashicorp/vault-2.0-old-copy"} {
+		files := sampleFiles(t, sample+"/trace/*")
+		dated := regexp.MustCompile(`(?m)^ *2026-12-(\d\d)T([\d:.]+)Z.*\n`)
+		lines := dated.FindAll(files[2].Text, -1)
+		files[2].Text = dated.ReplaceAll(bytes.Join(lines, nil), []byte("Dec $1 $2 n3 agent[7]: $0"))
+		pieces := append(rotatedAt(files[2], 0, len(lines)-1), files[:2]...)
+		assert.Equal(t, gistOf(reportsOn(t, files, nil)), gistOf(reportsOn(t, pieces, nil)), sample)
+	}
+}
+
 func TestLogsSideBySideInAnyOrder(t *testing.T) {
 	servers, _ := filepath.Glob("testdata/side-by-side/*/server.log.gz")
 	controllers, _ := filepath.Glob("testdata/side-by-side/*/controller.log.gz")
