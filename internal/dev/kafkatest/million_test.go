@@ -32,10 +32,20 @@ func million(t *testing.T, r Release, c *checker) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	theirs := exec.Command("java", "-cp", r.classpath(), r.dumpTool(), "--cluster-metadata-decoder", "--files", segment.Name())
-	must(t, theirs.Run())
+	dump, err := os.Create(filepath.Join(t.TempDir(), "dump.txt"))
+	must(t, err)
+	theirs.Stdout = dump
+	must(t, steps(theirs.Run, dump.Close))
 	cpu := func(cmd *exec.Cmd) time.Duration { return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() }
 	t.Logf("CPU time: tracecheck %v, kafka-dump-log %v, ratio %.2f", cpu(ours), cpu(theirs), cpu(ours).Seconds()/cpu(theirs).Seconds())
 	expectLittleMemory(t, ours)
+	// The dump is not read here, since a child's peak of memory includes its parent's.
+	for _, script := range []string{`"$0" check "$1"`, `cat "$1" | "$0" check -`} {
+		out, err := exec.Command("sh", "-c", script, c.binary, dump.Name()).CombinedOutput()
+		if got, want := exitCode(err), ours.ProcessState.ExitCode(); got != want {
+			t.Errorf("%s: the disk exits with %d, and its dump with %d\n%s", script, want, got, out)
+		}
+	}
 	serveMillion(t, r, c, segment.Name())
 }
 

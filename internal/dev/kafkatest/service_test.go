@@ -273,4 +273,5 @@ func guardedListener(t *testing.T, r Release, c *checker) {
 	if topics := tool("TopicCommand", "--list"); strings.Contains(topics, "raft") {
 		t.Errorf("the topic is back:\n%s", topics)
 	}
+	c.holdClusterToDisks(t, cluster)
 }

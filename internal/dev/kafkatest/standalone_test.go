@@ -45,8 +45,8 @@ func tempFile(t *testing.T, lines ...string) string {
 	return path
 }
 
-// standaloneWith starts a broker that has a topic "raft". It returns its two listeners for clients.
-func standaloneWith(t *testing.T, r Release, partitions int, settings map[string]string) (open, guarded string) {
+// standaloneWith starts a broker that has a topic "raft". It also returns its two listeners for clients.
+func standaloneWith(t *testing.T, r Release, partitions int, settings map[string]string) (cluster *Cluster, open, guarded string) {
 	cluster, err := newStandalone(r, t.TempDir())
 	must(t, err)
 	t.Cleanup(func() { cluster.Close() })
@@ -59,14 +59,14 @@ func standaloneWith(t *testing.T, r Release, partitions int, settings map[string
 	_, err = cluster.commands.Run("org.apache.kafka.tools.TopicCommand",
 		"--create", "--topic", "raft", "--partitions", fmt.Sprint(partitions), "--bootstrap-server", open)
 	must(t, err)
-	return open, guarded
+	return cluster, open, guarded
 }
 
 // clientCertificates reads through a listener that wants a certificate, with the properties of Java and of librdkafka.
 func clientCertificates(t *testing.T, r Release, c *checker) {
 	broker, _, brokerStore := selfSigned(t, "broker")
 	client, clientKey, clientStore := selfSigned(t, "client")
-	open, guarded := standaloneWith(t, r, 1, map[string]string{
+	cluster, open, guarded := standaloneWith(t, r, 1, map[string]string{
 		"listener.security.protocol.map": "CONTROLLER:PLAINTEXT,BROKER:PLAINTEXT,GUARDED:SSL",
 		"ssl.client.auth":                "required",
 		"ssl.keystore.type":              "PEM",
@@ -92,6 +92,7 @@ func clientCertificates(t *testing.T, r Release, c *checker) {
 			t.Errorf("%s: exit status %d:\n%s", options, code, out)
 		}
 	}
+	c.holdClusterToDisks(t, cluster)
 }
 
 var former = flag.String("former", "", "the program of an earlier release, for the scenario rolling-upgrade")
@@ -103,7 +104,7 @@ func rollingUpgrade(t *testing.T, r Release, c *checker) {
 		t.Skip("-former names no program")
 	}
 	const clusters, rounds = 6, 3
-	open, _ := standaloneWith(t, r, 4, nil)
+	cluster, open, _ := standaloneWith(t, r, 4, nil)
 	all := &producers{t: t, brokers: []string{open}, of: map[string]*kgo.Client{}}
 	written := 0
 	send := func(round int) {
@@ -130,4 +131,5 @@ func rollingUpgrade(t *testing.T, r Release, c *checker) {
 	awaitChecked(t, written, next)
 	next.end(syscall.SIGTERM)
 	expectEachOnce(t, read(old.out)+read(next.out), clusters)
+	c.holdClusterToDisks(t, cluster)
 }

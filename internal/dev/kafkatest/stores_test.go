@@ -29,7 +29,7 @@ func javaStores(t *testing.T, r Release, c *checker) {
 		keytool("ca.p12", "-gencert", "-alias", "ca", "-infile", file("request"), "-outfile", file("signed"))
 		keytool("keys."+kind, "-importcert", "-alias", "client", "-file", file("signed"))
 	}
-	_, guarded := standaloneWith(t, r, 1, map[string]string{
+	cluster, _, guarded := standaloneWith(t, r, 1, map[string]string{
 		"listener.security.protocol.map": "CONTROLLER:PLAINTEXT,BROKER:PLAINTEXT,GUARDED:SSL", "ssl.client.auth": "required",
 		"ssl.keystore.type": "PEM", "ssl.keystore.location": brokerStore, "ssl.truststore.type": "PEM", "ssl.truststore.location": file("ca.pem"),
 	})
@@ -57,4 +57,5 @@ func javaStores(t *testing.T, r Release, c *checker) {
 			t.Errorf("with\n%s\nKafka's tool gives %v, and ours\n%s", text, err, out)
 		}
 	}
+	c.holdClusterToDisks(t, cluster)
 }
