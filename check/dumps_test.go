@@ -310,3 +310,16 @@ func TestQuorumStatesOfOneClusterIDNeedNoGuess(t *testing.T) {
 		}
 	}
 }
+
+func TestFilteredRecordsMayBeOfASnapshot(t *testing.T) {
+	const registration = `| offset: 9 payload: {"type":"REGISTER_BROKER_RECORD","version":0,"data":{"brokerId":1,"brokerEpoch":118}}` + "\n"
+	noOp := func(offset int) string {
+		return fmt.Sprintf(`| offset: %d payload: {"type":"NO_OP_RECORD","version":0,"data":{}}`+"\n", offset)
+	}
+	for _, before := range []string{"", noOp(5), noOp(200)} {
+		assert.Equal(t, replay.Inconclusive, pipedDumps(before, registration).Summary.Verdict, before)
+	}
+	for _, before := range []string{noOp(8), "Log starting offset: 0\n", "Dumping __cluster_metadata-0/00000000000000000000.log\n"} {
+		assert.Equal(t, []string{"violation", "D06"}, gistOf([]*report.Report{pipedDumps(before, registration)}), before)
+	}
+}

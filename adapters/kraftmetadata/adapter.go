@@ -94,6 +94,7 @@ type decoder struct {
 	described  *description        `state:"-"`
 	shown      dumps.Shown         `state:"-"`
 	isArranged bool                `state:"-"` // the key of the line says which replica and which kind of file it is from
+	afterNoOp  bool                `state:"-"` // no record is missing since a NO_OP_RECORD, which no snapshot has
 	files      map[string]*decoder `state:"-"`
 }
 

@@ -71,6 +71,7 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 	name := all.Get("type").String()
 	t, known := recordTypes[name]
 	if !known && slices.Contains(ignoredTypes, name) {
+		d.afterNoOp = name == "NO_OP_RECORD"
 		return scan.Ignored("a metadata record of another type")
 	}
 	if !known {
@@ -92,6 +93,8 @@ func (d *decoder) place(r *metadata.Record, head []byte) {
 	offset, isShown := value(head, "offset: ")
 	written, _ := value(head, "CreateTime: ")
 	switch isInBatch := d.hasEnd && 0 < d.expect && d.expect <= d.end; {
+	case r.Type == metadata.RegisterBroker && d.mayBeInSnapshot(): // a snapshot has its own offsets, which do not bound the broker epoch
+		r.NoOffset, r.Time = true, int64(written)
 	case isShown:
 		r.Offset, r.Time = offset, int64(written)
 	case isInBatch:
@@ -99,6 +102,12 @@ func (d *decoder) place(r *metadata.Record, head []byte) {
 	default:
 		r.NoOffset = true
 	}
+}
+
+// mayBeInSnapshot reports whether a dump is so filtered that nothing shows which kind of file a record is from.
+func (d *decoder) mayBeInSnapshot() bool {
+	hasHeadings := d.isArranged || d.folder != "" || d.hasEnd
+	return d.dump && !hasHeadings && !d.afterNoOp
 }
 
 // snapshotRecord reads the line of a record in a snapshot.
