@@ -15,6 +15,7 @@ func TestHide(t *testing.T) {
 		`{"type":"CONFIG_RECORD","data":{"name":"a","value":null}}`:                         `{"type":"CONFIG_RECORD","data":{"name":"a","value":null}}`,
 		`{"type":"CONFIG_RECORD","data":{"name":"a","value":"cut of`:                        `{"type":"CONFIG_RECORD","data":{"name":"a","value":"(hidden)"`,
 		`{"type":"USER_SCRAM_CREDENTIAL_RECORD","data":{"salt":"c2E=","serverKey":"a2U="}}`: `{"type":"USER_SCRAM_CREDENTIAL_RECORD","data":{"salt":"(hidden)","serverKey":"(hidden)"}}`,
+		`{"type":"DELEGATION_TOKEN_RECORD","data":{"owner":"User:ann","tokenId":"a"}}`:      `{"type":"DELEGATION_TOKEN_RECORD","data":{"owner":"User:ann","tokenId":"(hidden)"}}`,
 		`{"event":"Apply","value":"x"}`:                                                     `{"event":"Apply","value":"x"}`,
 	} {
 		require.Equal(t, want, string(Hide([]byte(line))))

@@ -47,6 +47,8 @@ func (r *Record) label() string {
 		return r.Name + " on " + r.resource(aclResources)
 	case RegisterController:
 		return fmt.Sprint(r.Broker)
+	case Token, RemoveToken: // its id is the name with which a client logs in
+		return cmp.Or(r.Name, "an unknown principal")
 	}
 	return cmp.Or(r.Name, "an unknown principal (id "+r.ID+")")
 }
