@@ -14,6 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest/internal/dialect"
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/systems"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 	"github.com/tracecheck/tracecheck/survivors"
@@ -107,6 +108,13 @@ func (f *Folder) quorum(d *survivors.Disk) {
 	if len(c.Voters) > 0 {
 		d.Configs = append(d.Configs, c)
 	}
+}
+
+// keepLeader notes the leader in quorum-state. A damaged file names none, and its row reports the damage.
+func (f *Folder) keepLeader() {
+	var d survivors.Disk
+	f.quorum(&d)
+	hidden.SetLeader(f, d.Leader, d.Term)
 }
 
 // segment adds the batches of a segment, up to the first damage. Offset k becomes index k+1.

@@ -16,6 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/internal/dumps"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // A Folder is the metadata log of one node: its folder, a single file of that, or what a tool has printed of it.
@@ -37,7 +38,11 @@ type Folder struct {
 	topics    []topicProof
 	diverged  *Folder // of a running quorum: what was fetched after a leader contradicted this copy; usually nil
 	whole     bool    // a node's complete folder, so a missing snapshot is really missing
+
+	quorumState
 }
+
+type quorumState = hidden.QuorumState
 
 // AnswersFile is in the copy of a running quorum. It has the controllers' answers, as kafka-metadata-quorum prints them.
 const AnswersFile = "describe.txt"
@@ -161,6 +166,7 @@ func Look(path string, more ...string) (*Folder, error) {
 				return nil, err
 			}
 			f.state, f.whole = strings.Join(strings.Fields(string(text)), " "), info.IsDir()
+			f.keepLeader()
 		} else if name == AnswersFile {
 			f.text = &ingest.File{Path: at}
 		} else if name == "partition.metadata" {

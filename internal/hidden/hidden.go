@@ -66,3 +66,19 @@ func AddKeptLog(a account, partition string, epoch uint64) {
 func HasKeptLog(a account, partition string, epoch uint64) bool {
 	return slices.Contains(a.kept().epochs[partition], epoch)
 }
+
+// QuorumState is what Kafka's file of that name says of the latest epoch.
+type QuorumState struct {
+	leader string // empty if it names none
+	epoch  uint64
+}
+
+func (s *QuorumState) stored() *QuorumState { return s }
+
+type folder interface{ stored() *QuorumState }
+
+// SetLeader sets the [QuorumState] of a folder.
+func SetLeader(f folder, leader string, epoch uint64) { *f.stored() = QuorumState{leader, epoch} }
+
+// Leader returns the [QuorumState] of a folder.
+func Leader(f folder) (leader string, epoch uint64) { return f.stored().leader, f.stored().epoch }

@@ -1,16 +1,14 @@
 package find
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
 	kraftlog "github.com/tracecheck/tracecheck/adapters/kraft"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
 // This file gives the files quorum-state that come without their metadata logs to the server logs beside them.
@@ -38,14 +36,10 @@ func attachStates(disks, logs []*Trace) (rest []*Trace) {
 // proveTwoLeaders reports whether the states of one cluster.id name two leaders of an epoch. That needs no log, and among logs it
 // would rest on the guesses that have joined those.
 func proveTwoLeaders(states []*metadatalog.Folder) bool {
-	leaders := map[int64]int64{} // by epoch
+	leaders := map[uint64]string{} // by epoch
 	for _, f := range states {
-		text, err := os.ReadFile(f.Path)
-		if err != nil { // the path is that of its folder; the check reports any other error
-			text, _ = os.ReadFile(filepath.Join(f.Path, "quorum-state"))
-		}
-		epoch, leader := gjson.GetBytes(text, "leaderEpoch").Int(), gjson.GetBytes(text, "leaderId").Int()
-		if f.Cluster == "" || leader < 0 {
+		leader, epoch := hidden.Leader(f)
+		if f.Cluster == "" || leader == "" {
 			continue
 		}
 		if other, isKnown := leaders[epoch]; isKnown && other != leader {
