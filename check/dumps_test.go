@@ -323,3 +323,16 @@ func TestFilteredRecordsMayBeOfASnapshot(t *testing.T) {
 		assert.Equal(t, []string{"violation", "D06"}, gistOf([]*report.Report{pipedDumps(before, registration)}), before)
 	}
 }
+
+func TestAPipedDumpIsNotNamedAfterItsCopy(t *testing.T) {
+	dump := dumpedSections(t, "scram")[0]
+	changed := regexp.MustCompile(`crc: \d+`).ReplaceAllString(dump, "crc: 1")
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("dump.txt", []byte(dump), 0o600))
+	b, err := Gather(t.Context(), []Source{{Name: "dump.txt", Path: "dump.txt"}, {Name: "<stdin>", Pipe: strings.NewReader(changed)}}, Options{})
+	require.NoError(t, err)
+	defer b.Close()
+	results, err := b.Jobs[0].Run(t.Context(), Options{}, func(Pass) {})
+	require.NoError(t, err)
+	assert.Contains(t, results[0].Report.Findings[0].Message, " <stdin> ")
+}

@@ -23,7 +23,7 @@ import (
 // Open opens the finished files of a trace. names are those by which the user knows them. If no adapter is given, the
 // search or the first lines decide.
 func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Choice) (*Trace, error) {
-	t, err := openLogs(found, names.In(found.Title()), stdin, given)
+	t, err := openLogs(found, names, stdin, given)
 	if err != nil {
 		return nil, names.InError(err)
 	}
@@ -48,12 +48,13 @@ func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Ch
 	return t, nil
 }
 
-func openLogs(found *find.Trace, title string, stdin io.Reader, given *decode.Choice) (*Trace, error) {
+func openLogs(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Choice) (*Trace, error) {
+	title := names.In(found.Title())
 	switch {
 	case found.Err != nil:
 		return nil, found.Err
 	case found.Disks != nil:
-		return openDisks(found.Disks, title, given)
+		return openDisks(withUserNames(found.Disks, names), title, given)
 	case found.Servers != nil:
 		return openCluster(found.Servers, title, given, &spec.Groups{})
 	case found.Path == "-":
@@ -73,6 +74,16 @@ func openLogs(found *find.Trace, title string, stdin io.Reader, given *decode.Ch
 		return withoutLines(title, history.Adapter, "detected from the first lines")
 	}
 	return openFile(ingest.File{}, nil, given) // it fails, as for any path that leads nowhere
+}
+
+// withUserNames renames the nodes that are called after the temporary copies of their dumps.
+func withUserNames(disks []*metadatalog.Folder, names alias.List) (renamed []*metadatalog.Folder) {
+	for _, disk := range disks {
+		folder := *disk
+		folder.Node = names.In(disk.Node)
+		renamed = append(renamed, &folder)
+	}
+	return renamed
 }
 
 // withoutLines returns an empty trace, with what the report says in place of an adapter.
