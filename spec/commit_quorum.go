@@ -1,5 +1,7 @@
 package spec
 
+import "cmp"
+
 // This file computes how far a leader may commit, from the matchIndex of each follower (raft.tla AdvanceCommitIndex, Raft §5.4.2).
 
 // holders returns the servers that may have acknowledged an index.
@@ -25,6 +27,8 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 		return Fails
 	}
 	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
+	// A crash may have left that beginning unknown. It still lies after the older entries in its requests.
+	first = cmp.Or(first, s.led.inheritedBy(s.term.Lo.N)+1)
 	return m.isQuorum(s, s.tally.holders(max(n, first)), n)
 }
 

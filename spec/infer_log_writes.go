@@ -18,15 +18,32 @@ func (m *Machine) showsEveryWrite() bool {
 	return (!m.missing.implies(ImpliedWrites) || onlyLeadersWrote) && !m.missing.causes
 }
 
+// showsEveryEntry reports whether each entry has a line. If each request has one, so has each entry that a leader has passed on. Its
+// other entries have lines if some do.
+func (m *Machine) showsEveryEntry() bool {
+	return !m.missing.causes && !m.missing.implies(ImpliedCommits) && m.Group.Conventions.Knows(conventions.HiddenNoOp)
+}
+
+// longestLogOfWinner returns the longest log with which s may have won its term. That leaves out the entries whose lines a crash has
+// taken, and which no other line has shown, since those cannot be committed.
+func (m *Machine) longestLogOfWinner(s *server) (longest Tip, isKnown bool) {
+	l, one := s.logs.one()
+	if !one || !l.isFullyKnown() || max(m.lastTerm(l), l.Led) >= s.term.Lo.N { // an entry of its own term came after the election
+		return Tip{}, false
+	}
+	if l.mayBeLonger() {
+		return l.Base, m.missing.impliedMessages && m.showsEveryEntry() && m.entriesOfTerm(l.Led).End <= l.End
+	}
+	return l.Base, m.showsEveryWrite()
+}
+
 // followWrites narrows the logs of s to what its lines have written.
 func (m *Machine) followWrites(s *server, a *Action) {
 	appendsAsLeader := a.Kind == ClientRequest && len(a.Entries) > 0 && s.leads()
 	if appendsAsLeader && s.term.exact() && !m.missing.causes {
 		m.inferFromFirstAppend(s, a.Entries[0].Index)
 	}
-	// If each request has a line, so has each entry that a leader has passed on. Its other entries have lines if some do.
-	showsEntries := !m.missing.causes && !m.missing.implies(ImpliedCommits) && m.Group.Conventions.Knows(conventions.HiddenNoOp)
-	if !m.showsEveryWrite() && !showsEntries || a.shows(HasLastIndex) {
+	if !m.showsEveryWrite() && !m.showsEveryEntry() || a.shows(HasLastIndex) {
 		return
 	}
 	stepsDown := a.Kind == Restart || a.After.Role == Follower || a.After.CurrentTerm > s.term.Lo.N
@@ -34,7 +51,7 @@ func (m *Machine) followWrites(s *server, a *Action) {
 		for i := range s.logs.all() {
 			l := &s.logs.of[i]
 			hasCrashed := a.Kind == Restart && s.role.shown == Leader || l.Led <= s.disk.crashedIn // perhaps between a write and its line
-			if m.showsEveryWrite() || !hasCrashed {
+			if !m.missing.implies(ImpliedWrites) || !hasCrashed {
 				m.closeLeaderLog(l)
 			}
 		}

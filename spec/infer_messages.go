@@ -181,7 +181,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			onlyAsks && t == a.Message.Term { // a candidate has nothing from the winner of its term
 			continue
 		}
-		if !ofTerm.Rooted { // the log of that leader is unknown
+		if !ofTerm.Rooted || needed == Any && m.hidesAppends() { // the log of that leader is unknown, or its end
 			s.logs.forget(m.by)
 			return
 		}

@@ -23,6 +23,7 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	if m.lineHasFinding { // such a line proves nothing
 		return
 	}
+	sender.led.noteInherited(msg.Term, a.lastOfEarlierTerms())
 	// Tell Leader Completeness where the sender's own entries begin, and what it has committed.
 	mayBeBootstrapped := msg.Term <= m.Group.Profile.BootstrapTerm // the leader may have won with entries of its own term
 	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit && !mayBeBootstrapped {
@@ -46,6 +47,20 @@ func (a *Action) firstOfLeadersTerm() uint64 {
 		}
 	}
 	return 0
+}
+
+// lastOfEarlierTerms returns the index of the last entry of an earlier term that a request names; 0 if it names none.
+func (a *Action) lastOfEarlierTerms() (index uint64) {
+	isEarlier := func(term uint64) bool { return term != 0 && term < a.Message.Term }
+	if isEarlier(a.Message.LogTerm) {
+		index = a.Message.LogIndex
+	}
+	for i := range a.Entries {
+		if isEarlier(a.Entries[i].Term) {
+			index = max(index, a.Entries[i].Index)
+		}
+	}
+	return index
 }
 
 // checkSenderHasPrev checks the previous entry of a request against the log of its sender. A stale request is left alone, since its

@@ -183,11 +183,17 @@ func (ls *Logs) allowAppendsIn(term uint64) {
 
 // forgetEndIfLed makes the end of the log unknown if the server may have appended entries as leader of any term but one.
 // [Log.Led] holds only one term, so call this before it is overwritten.
-func (ls *Logs) forgetEndIfLed(except uint64) {
+func (ls *Logs) forgetEndIfLed(lineage *Lineage, except uint64) {
 	for i := range ls.all() {
-		if l := &ls.of[i]; l.mayBeLonger() && l.Led != except {
-			l.End = Any
+		l := &ls.of[i]
+		if !l.mayBeLonger() || l.Led == except {
+			continue
 		}
+		if l.mayEndBefore(l.Base.Index) { // a log without an end has its Base for certain, and a crash may have lost this one
+			l.Base, _ = lineage.At(l.Base, l.shortestEnd())
+			l.ruleOutShorter()
+		}
+		l.End = Any
 	}
 }
 

@@ -14,7 +14,8 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 	l := s.logs.lastShown()
 	var r *request
 	if rule == nil {
-		if s.leads() && l.isFullyKnown() && index <= l.End { // a leader has removed or replaced entries
+		canCompare := l.isFullyKnown() || l.End == Any && l.Base.hasKnownTerm() && term != 0
+		if s.leads() && canCompare && index <= l.Base.Index { // a leader has removed or replaced entries
 			m.noteLeaderCut(s, l.Base, index, term)
 			return cutAtIndex
 		}

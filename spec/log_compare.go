@@ -158,6 +158,10 @@ func (m *Machine) tryEndingAt(l *Log, index, term uint64, leads bool) bool {
 		// It has appended entries as leader of term Led: with Led 3, 5@2 grows to 8@3.
 		*l = Log{Base: Tip{Index: index, Run: m.Lineage.Open(l.Led)}, End: index, Led: l.Led}
 		return true
+	case l.mayEndBefore(index) && term == l.Led && term > m.lastTerm(l):
+		// It has won with less than l, and appended to that: with Led 3, a log that ended at 4@2 or 5@2 grows to 5@3.
+		*l = Log{Base: m.recordEntry(index, term), End: index, Led: l.Led}
+		return true
 	case index < l.End && l.mayBeShorter() && index >= l.shortestEnd():
 		// The line shows the log halfway through a request, or after a crash. Cut l at index.
 		l.End = index

@@ -152,7 +152,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 	m.initLeaderState(s, s.term.Lo.N)
 	// state[i] ← Leader
 	s.role.become(Leader, m.by)
-	s.logs.forgetEndIfLed(s.term.Lo.N)
+	s.logs.forgetEndIfLed(&m.Lineage, s.term.Lo.N)
 	s.logs.allowAppendsIn(s.knownTerm()) // its first entry may belong to this step
 }
 

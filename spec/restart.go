@@ -32,7 +32,7 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 	d := &s.disk
 	s.logs.replaceBy(m.logsAfterPending(s)) // every log it may have had, shown or not
 	m.ruleOutAppends(s, c)
-	s.logs.forgetEndIfLed(m.termOfUnloggedAppends(s, c))
+	s.logs.forgetEndIfLed(&m.Lineage, m.termOfUnloggedAppends(s, c))
 	d.listLogs(s.logs.any)
 	m.allowLogsOnDisk(s)
 	d.listLogs(false)                                           // they may have become too many to track

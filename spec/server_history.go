@@ -94,6 +94,9 @@ type leaderships struct {
 	latest  []leadership // oldest first; only with [Profile.SendsAfterStepDown]
 	ownCopy ownCopy      // from where its commits needed its own copy
 
+	// Its requests of inheritedIn have shown entries of earlier terms up to the index inherited.
+	inherited, inheritedIn uint64
+
 	unseenUpTo       uint64 // it may have led any term up to this one without a line that names the term
 	appendedTerm     uint64 // a line has shown it appending
 	wrongEntriesTerm uint64 // it has sent entries that contradict its log
@@ -124,6 +127,21 @@ func (l *leaderships) noteOthersHold(term, index uint64) {
 		l.ownCopy = ownCopy{term: term}
 	}
 	l.ownCopy.after = max(l.ownCopy.after, index)
+}
+
+// noteInherited records that it has won a term with a log that reached an index.
+func (l *leaderships) noteInherited(term, index uint64) {
+	if term >= l.inheritedIn {
+		l.inherited, l.inheritedIn = max(l.inheritedBy(term), index), term
+	}
+}
+
+// inheritedBy returns the highest such index of a term, or 0.
+func (l *leaderships) inheritedBy(term uint64) uint64 {
+	if term != l.inheritedIn {
+		return 0
+	}
+	return l.inherited
 }
 
 func (l *leaderships) allowUnseen(upTo uint64)      { l.unseenUpTo = upTo }

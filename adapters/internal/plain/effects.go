@@ -28,7 +28,8 @@ func (d *decoder) mayPrecedeStep() bool { return (d.c.WholeRun || d.c.logsEarly)
 func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	u, before := d.use, d.stateBefore(c)
 	d.readLog(&c)
-	d.testCandidacy(&c, effect)
+	d.takeLeftRole(&c)
+	d.testCandidacy(c)
 	changed := c.Has & effect.Has & differing(before, effect)
 	early := changed &^ differing(c, before) &^ u.showsAfter
 	if d.followsStep(c) {
@@ -47,6 +48,7 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	if d.followsUpdate() {
 		u.showsAfter |= spec.HasTerm
+		d.c.updatesFirst = true
 	}
 	d.c.showsAfter |= u.showsAfter
 	d.excuse(&c, early)
@@ -59,22 +61,48 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	return c
 }
 
-// testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
-// A handler may have read the role before it stepped down, so that role leaves c, unless the action is known to show it otherwise.
-func (d *decoder) testCandidacy(c *spec.State, effect spec.State) {
-	s := d.s
-	if c.Role != spec.Candidate || !d.l.event.Receives {
-		return
+// noteLeftRole remembers the role that the server had before the current line, if that line steps down.
+func (d *decoder) noteLeftRole(was spec.Role) {
+	if step := d.l.event.Step; step != names.BecomeFollower && step != names.UpdateTerm {
+		was = spec.UnknownRole
 	}
-	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
-	hasSteppedDown := s.role == spec.Follower && (hasEnded || s.hasJustEntered && s.stood != 0) && c.CurrentTerm == s.term
-	hasHabit := (d.use.showsBefore|d.use.showsAfter)&spec.HasRole != 0
-	mayBeOldRole := hasSteppedDown && effect.Role == spec.Follower && !hasHabit && !d.followsStep(*c)
-	if mayBeOldRole {
+	d.s.leftRole = was
+}
+
+// takeLeftRole removes the role from the state c of a handler that has read it before it stepped down, which has had a line of its own.
+// A whole state is written at one time, and so is the state of an action that is known to show the role after its step.
+func (d *decoder) takeLeftRole(c *spec.State) {
+	s := d.s
+	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() == s.term
+	mayBeEarly := c.Has&wholeState != wholeState && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
+	if d.l.event.Receives && repeatsRole && mayBeEarly {
 		d.excuse(c, spec.HasRole)
 	}
-	if mayBeOldRole || hasEnded && !d.c.logsEarly {
+}
+
+// testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
+func (d *decoder) testCandidacy(c spec.State) {
+	s := d.s
+	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
+	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded && !d.c.logsEarly {
 		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), c.CurrentTerm, s.role))
+	}
+}
+
+// followOldVote reads the vote in the state c of a line with the answer x. A handler may show its new term with the old vote. But if a grant
+// then shows its own vote, values do not precede their steps, and the server may have voted twice.
+func (d *decoder) followOldVote(x exchange, c *spec.State) {
+	s := d.s
+	switch {
+	case x.result == spec.Unknown: // only the state shows a vote
+	case c.CurrentTerm > s.term && c.VotedFor == s.vote:
+		s.oldVote, s.oldVoteIn = s.vote, c.CurrentTerm
+		if !d.c.WholeRun { // otherwise [decoder.afterStep] decides
+			forget(c, spec.HasVote)
+		}
+	case c.CurrentTerm == s.oldVoteIn && s.oldVote != spec.Nil && s.vote == spec.Nil && cmp.Or(c.VotedFor, s.oldVote) != s.oldVote:
+		d.raise("old vote", fmt.Sprintf("%s shows votes for %s and for %s in term %d; if the first is from before its step, write it after",
+			d.c.NameOf(s.id), d.c.NameOf(s.oldVote), d.c.NameOf(c.VotedFor), c.CurrentTerm))
 	}
 }
 
@@ -150,6 +178,9 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if l.event.IsMessage() { // to acknowledge an entry without writing it is a common fault
 		unusual |= early & spec.HasLastIndex
 	}
+	if l.event.IsMessage() && d.s.request.LogIndex+d.s.request.Entries > 0 { // so is to acknowledge it without stepping down
+		unusual |= early & d.c.showsAfter & spec.HasRole
+	}
 	switch {
 	case !isFirst:
 		conventions.Settle(&d.c.Recording, l.title)
@@ -163,19 +194,35 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 
 const wholeState = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit | spec.HasLastIndex
 
-// confirmEffect settles the doubt about the early values of a server, if c is a state of a later line and has other ones.
+// confirmEffect settles the doubt about the early values of a server, if c is a state of a later line and has other ones. The doubt
+// stands if the server handles its next message in the old role.
 func (d *decoder) confirmEffect(c spec.State) {
 	early := &d.s.early
-	if early.Has == 0 || d.hasEarlyValues || c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) == 0 {
-		return
+	switch {
+	case early.Has == 0 || d.hasEarlyValues:
+	case c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) != 0:
+		if !d.hasSameEffect(early) {
+			conventions.Settle(&d.c.Recording, early.title)
+		}
+		early.Has = 0
+	case d.l.event.Receives && c.Has&early.Has&spec.HasRole != 0:
+		early.Has = 0
 	}
-	isOwnEffect := d.l.event.Step == names.UpdateTerm && has(early.State, spec.HasTerm) ||
-		d.l.event.Step == names.Restart || d.l.event.Step == names.BecomeLeader && d.l.title == early.title ||
-		early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
-	if !isOwnEffect {
-		conventions.Settle(&d.c.Recording, early.title)
+}
+
+// hasSameEffect reports whether the current step would change some early values by itself, so that it says nothing about their step.
+func (d *decoder) hasSameEffect(early *earlyValues) bool {
+	switch d.l.event.Step {
+	case names.Restart:
+		return true
+	case names.UpdateTerm:
+		return has(early.State, spec.HasTerm) && d.c.updatesFirst
+	case names.BecomeLeader:
+		return d.l.title == early.title
+	case names.Timeout: // it may still have been a candidate
+		return early.Has == spec.HasRole && early.Role == spec.Candidate
 	}
-	early.Has = 0
+	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
 }
 
 // takeEarlyLog reads the log on the line of an action that writes up to an index. If that log is from before the step, it gets a
@@ -213,8 +260,8 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	exceedsLog := has(*c, spec.HasLastIndex) && c.CommitIndex > c.LastIndex // that is a fault before the crash too
-	if n := c.CommitIndex; allPrecede && !exceedsLog || n != 0 && n == d.s.commit && (n <= c.LastIndex || isLeaderWithoutLog) {
+	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
+	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {
 		d.excuse(c, spec.HasCommit)
 	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
 		return true

@@ -144,7 +144,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 		d.learn(conventions.Votes, true)
 		d.c.serverOf(candidate).backed = s.term
 	}
-	d.testOwnVote(s)
+	d.testOwnVote(s, s.term, s.vote)
 	d.testVote(s.id, s.term, candidate, false)
 }
 

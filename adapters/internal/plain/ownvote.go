@@ -59,7 +59,7 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(true)
 	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
 		s.campaigned = 0
-	case lacksVote && s.hasCampaigned():
+	case lacksVote && s.hasCampaignedIn(s.term):
 		d.doubtOwnVote(s, "has no vote")
 	}
 }
@@ -101,21 +101,21 @@ func (d *decoder) noteAsker(x exchange) {
 func (d *decoder) noteCampaign(s *server, term uint64) {
 	if d.isOwnVoteOpen() {
 		s.campaigned = max(s.campaigned, term)
-		d.testOwnVote(s)
+		d.testOwnVote(s, s.term, s.vote)
 	}
 }
 
-// testOwnVote doubts the vote of such a candidate for a rival.
-func (d *decoder) testOwnVote(s *server) {
+// testOwnVote doubts the vote of such a candidate in a term, if it is for a rival.
+func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
 	mayVoteAtOnce := d.isOwnVoteOpen() || d.holds(conventions.SelfVote)
-	if mayVoteAtOnce && s.hasCampaigned() && cmp.Or(s.vote, s.id) != s.id {
-		d.doubtOwnVote(s, "votes for "+d.c.NameOf(s.vote))
+	if mayVoteAtOnce && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id {
+		d.doubtOwnVote(s, "votes for "+d.c.NameOf(vote))
 	}
 }
 
-func (s *server) hasCampaigned() bool { return s.term != 0 && s.campaigned == s.term }
+func (s *server) hasCampaignedIn(term uint64) bool { return term != 0 && s.campaigned == term }
 
 func (d *decoder) doubtOwnVote(s *server, does string) {
 	d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s %s in term %d, in which it has campaigned; that is legal only if Timeout casts no vote, "+
-		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, s.term))
+		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, s.campaigned))
 }

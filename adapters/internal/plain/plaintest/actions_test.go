@@ -74,6 +74,28 @@ func TestLegalActions(t *testing.T) {
 	}
 }
 
+// TestLegalActionsWithLess: a whole run need not log its requests, nor all of their keys.
+func TestLegalActionsWithLess(t *testing.T) {
+	optional := []string{"candidateLastIndex", "matchIndex", "prevLogTerm", "entries", "leaderCommit"}
+	for seed := range uint64(1 << len(optional)) {
+		steps := slices.DeleteFunc(draw(seed, 200, ""), func(s step) bool {
+			isRequest := s.Message.Type == spec.RequestVoteRequest || s.Message.Type == spec.AppendEntriesRequest
+			return s.Kind == spec.Send && isRequest
+		})
+		text := write(steps, func(s *step) object {
+			o := wordings[0].line(s, false)
+			for i, key := range optional {
+				if seed>>i&1 != 0 {
+					delete(o, key)
+				}
+			}
+			return o
+		}, true)
+		got, detail := outcome(judge(t, text, wholeRun))
+		assert.Equal(t, "conforms", got, "seed %d: %s", seed, detail)
+	}
+}
+
 // TestActionsWithOneFault: the events break a rule on the line on which the native format does.
 func TestActionsWithOneFault(t *testing.T) {
 	for _, bug := range []simulate.Bug{
