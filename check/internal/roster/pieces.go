@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -75,7 +76,17 @@ type Pause struct{ from, to int64 }
 func pauseBetween(a, b *Log) Pause { return Pause{a.last, b.first.Time} }
 
 // overlaps reports whether two pauses share more than an instant, such as that in which busy logs are rotated.
-func (p Pause) overlaps(other Pause) bool { return min(p.to, other.to)-max(p.from, other.from) > slack }
+func (p Pause) overlaps(other Pause) bool {
+	p, other = p.near(other.from), other.near(p.from)
+	return min(p.to, other.to)-max(p.from, other.from) > slack
+}
+
+func (p Pause) near(other int64) Pause { return Pause{timeNear(p.from, other), timeNear(p.to, other)} }
+
+// timeNear makes the time of one log comparable with that of another, if only that shows its year.
+func timeNear(t, other int64) int64 { return decode.InYearNear(ingest.Stamp{Time: t}, other).Time }
+
+func isNoLater(a, b int64) bool { return timeNear(a, b) <= timeNear(b, a) }
 
 // Pauses returns those between the pieces of a log.
 func Pauses(pieces []*Log) (all []Pause) {
@@ -129,9 +140,8 @@ func (s *Server) spans(a, b *Log) bool {
 	logs := s.entireLogs()
 	for i, l := range logs {
 		goesOn := began && l.first.Time-logs[i-1].last <= slack && !l.events.beginsEmpty && !l.events.beginAnew(&logs[i-1].events)
-		hasLikeTimes := l.first.Time != 0 && l.first.HasYear() == a.first.HasYear()
-		began = hasLikeTimes && (goesOn || l.first.Time <= pause.from) && !pause.IsAmong(l.Pauses)
-		if began && l.last >= pause.to {
+		began = l.first.Time != 0 && (goesOn || isNoLater(l.first.Time, pause.from)) && !pause.IsAmong(l.Pauses)
+		if began && isNoLater(pause.to, l.last) {
 			return true
 		}
 	}
