@@ -136,12 +136,16 @@ func (s *Server) isSpanned(a, b *Log, peers []*Server) bool {
 
 // spans is [Server.isSpanned] for one peer. Its own log may be rotated meanwhile, if that takes only an instant.
 func (s *Server) spans(a, b *Log) bool {
-	pause, began := pauseBetween(a, b), false
+	pause, began, since := pauseBetween(a, b), false, int64(0)
 	logs := s.entireLogs()
 	for i, l := range logs {
 		goesOn := began && l.first.Time-logs[i-1].last <= slack && !l.events.beginsEmpty && !l.events.beginAnew(&logs[i-1].events)
 		began = l.first.Time != 0 && (goesOn || isNoLater(l.first.Time, pause.from)) && !pause.IsAmong(l.Pauses)
-		if began && isNoLater(pause.to, l.last) {
+		if !goesOn {
+			since = l.first.Time
+		}
+		isLongEnough := timeNear(l.last, since)-since >= pause.to-pause.from // its two ends may have been given different years
+		if began && isLongEnough && isNoLater(pause.to, l.last) {
 			return true
 		}
 	}

@@ -26,3 +26,16 @@ func TestPeerWithoutYearsSpansPause(t *testing.T) {
 		assert.False(t, spans(paused), "it pauses too")
 	}
 }
+
+// TestPeerWithoutYearsLastsAsLongAsPause: two hours of a journal do not begin in one September and end in the next.
+func TestPeerWithoutYearsLastsAsLongAsPause(t *testing.T) {
+	logOf := func(year int, month time.Month, hours time.Duration) *Log {
+		from := time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
+		return &Log{survey: survey{first: ingest.Stamp{Time: from.UnixNano()}, last: from.Add(hours * time.Hour).UnixNano()}}
+	}
+	spans := func(peer *Log) bool {
+		return (&Server{Logs: []*Log{peer}}).spans(logOf(2027, time.February, 1), logOf(2027, time.September, 1))
+	}
+	assert.False(t, spans(logOf(1970, time.September, 2)))
+	assert.True(t, spans(logOf(1970, time.February, 220*24)))
+}
