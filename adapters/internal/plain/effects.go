@@ -137,7 +137,8 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 	if c.CurrentTerm <= s.term {
 		return before
 	}
-	if c.CurrentTerm <= max(s.heard, 1) || // it may have started in that term, or entered it after an earlier line
+	if d.c.logsEarly || // it may have entered that term without a line, as by a refusal
+		c.CurrentTerm <= max(s.heard, 1) || // it may have started in that term, or entered it after an earlier line
 		c.CurrentTerm < d.messageTerm() { // this step does not lead there
 		before.CurrentTerm = c.CurrentTerm
 	}

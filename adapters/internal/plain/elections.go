@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tidwall/gjson"
 
@@ -86,6 +87,37 @@ func (d *decoder) learnFirstTimeout(term uint64) {
 	}
 }
 
+// askerOfNextTerm returns the server whose request for a vote arrives on the line, if that is one term ahead of its own lines; otherwise nil.
+func (d *decoder) askerOfNextTerm() *server {
+	l := d.l
+	arrives := l.event.Step == names.UpdateTerm || l.event.Step == names.RequestVote && !l.event.Response
+	if !arrives || l.pre || !l.namesAction() {
+		return nil
+	}
+	sender := d.resolve(l.text(names.From))
+	for _, s := range d.c.servers {
+		if s.term+1 == l.number[names.MessageTerm] && d.c.NameOf(s.id) == sender {
+			return s
+		}
+	}
+	return nil
+}
+
+// learnFromFirstArrival is [decoder.learnFirstTimeout] for a log without sends, whose first message comes from such an asker.
+func (d *decoder) learnFromFirstArrival(asker *server) {
+	if asker == nil || asker.stoodBy == "" || d.l.has(names.Role) { // a role would have shown the habit at the Timeout
+		return
+	}
+	showsFirstTerm := asker.stood == 1 || d.l.number[names.OwnTerm] == 1
+	if !showsFirstTerm || slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.heard != 0 }) {
+		return
+	}
+	d.useOf(asker.stoodBy).announces = spec.Holds
+	for _, s := range d.c.servers {
+		s.timedOut = s.timedOut || s.role == spec.Candidate
+	}
+}
+
 // timeoutNames returns how many events have begun an election.
 func (d *decoder) timeoutNames() (n int) {
 	for _, u := range d.uses {
@@ -104,11 +136,13 @@ func (d *decoder) beginElections() {
 	if saysSo || l.event.Step == names.BecomeFollower {
 		own.timedOut = false
 	}
+	asker := d.askerOfNextTerm()
+	d.learnFromFirstArrival(asker)
 	for _, s := range d.c.servers {
-		if s.timedOut && term == s.term+1 {
+		if s.timedOut && (term == s.term+1 || s == asker) {
 			d.s, s.timedOut = s, false
 			d.inherit(s)
-			d.remember(d.add(spec.Timeout), spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: term, Role: spec.Candidate})
+			d.remember(d.add(spec.Timeout), spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term + 1, Role: spec.Candidate})
 			d.guesses = guesses
 		}
 	}
