@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -159,7 +160,8 @@ func (r *Report) Short(o TextOptions) bool {
 
 // at formats a position. It includes the file only if the trace has several, and leaves out their common folder.
 func (r *Report) at(p Position) string {
-	if r.Files != "" || r.Held != nil || r.History != nil && !r.History.Alone {
+	isOtherPiece := p.Source != r.Trace && ingest.PieceOf(p.Source).Log == r.Trace // a followed log is named after its newest one
+	if r.Files != "" || isOtherPiece || r.Held != nil || r.History != nil && !r.History.Alone {
 		p.Source = strings.TrimPrefix(p.Source, r.Folder)
 		return p.String()
 	}

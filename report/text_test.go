@@ -22,3 +22,9 @@ func TestStateLabel(t *testing.T) {
 		require.Contains(t, f.text(), want, rule.ID)
 	}
 }
+
+func TestPlaceInAnOlderPiece(t *testing.T) {
+	r := &Report{Trace: "n1.log"}
+	require.Equal(t, "n1.log.1:7", r.at(Position{Source: "n1.log.1", Line: 7}))
+	require.Equal(t, "line 7", r.at(Position{Source: "n1.log", Line: 7}))
+}
