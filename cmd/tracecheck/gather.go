@@ -56,9 +56,10 @@ func gather(ctx context.Context, args []string, s source.Settings, o check.Optio
 // withClusters adds to the arguments the paths that only --cluster names. One that holds an argument, or lies in one, only
 // says to which cluster those files belong.
 func withClusters(args []string, clusters map[string]string) ([]string, error) {
+	given := args
 	for _, path := range slices.Sorted(maps.Keys(clusters)) {
 		_, missing := os.Stat(path)
-		related := func(arg string) bool { return within(path, arg) || within(arg, path) }
+		related := func(arg string) bool { return within(path, arg) || within(arg, path) && slices.Contains(given, arg) }
 		if missing != nil && len(args) == 0 && len(clusters) == 1 {
 			return nil, exit{2, fmt.Errorf("--cluster: %w", missing)}
 		}
