@@ -20,24 +20,33 @@ type majority struct {
 	votedForOther spec.Set
 }
 
-// commits has the highest index that each line calls committed, since a finding does not say which index it is about.
-type commits map[spec.Ref]uint64
+// claims has what each line says that needs a majority, since a finding does not say which index or role it is about.
+type claims map[spec.Ref]claim
 
-func (c commits) follow(a *spec.Action, _ *spec.Group) {
-	if index := max(a.After.CommitIndex, a.Index, a.Message.Commit); index > c[a.Ref] {
-		c[a.Ref] = index
+type claim struct {
+	commit uint64 // the highest index that it calls committed
+	wins   bool
+}
+
+func (c claims) follow(a *spec.Action, _ *spec.Group) {
+	was := c[a.Ref]
+	if now := (claim{max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit), was.wins || a.Kind == spec.BecomeLeader}); now != was {
+		c[a.Ref] = now
 	}
 }
 
 // lacking returns the first finding about a majority, and that majority. Both are nil if there is none.
-func (c commits) lacking(findings []*report.Finding) (*report.Finding, *majority) {
+func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority) {
 	for _, f := range findings {
 		switch {
 		case f.Rule == spec.ElectionQuorum:
-			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
-		case f.Rule == spec.CommitQuorum && c[f.Ref] != 0:
-			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref]}
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsKind: true}
+		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref].commit}
 		}
+	}
+	if f := findings[0]; f.Rule == spec.RoleGraph && c[f.Ref].wins { // the votes of a winner that was no candidate were not counted
+		return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
 	}
 	return nil, nil
 }
@@ -48,7 +57,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 		m.voters = c.Quorums[0].Len()
 	}
 	m.isReached = m.isReached || a.Ref == m.at
-	m.showsKind = m.showsKind || m.index == 0 || m.isCopy(a)
+	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
 	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || a.Kind == spec.Timeout && a.Server != m.leader
 	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
 		m.votedForOther.Add(a.Server)

@@ -54,6 +54,9 @@ func (d *decoder) timeout(c spec.State) {
 	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
 		d.guess(s.stoodGuesses...)
 	}
+	if c.CurrentTerm == 1 {
+		d.c.timeoutOfTerm1 = l.title
+	}
 	setRole(&c, role)
 	d.step(spec.Timeout, c)
 }
@@ -103,16 +106,22 @@ func (d *decoder) askerOfNextTerm() *server {
 	return nil
 }
 
-// learnFromFirstArrival is [decoder.learnFirstTimeout] for a log without sends, whose first message comes from such an asker.
+// learnFromFirstArrival is [decoder.learnFirstTimeout] for a log without sends. Its first message comes from such an asker, or
+// reaches a server that has started in term 1, which no Timeout can then have led to.
 func (d *decoder) learnFromFirstArrival(asker *server) {
-	if asker == nil || asker.stoodBy == "" || d.l.has(names.Role) { // a role would have shown the habit at the Timeout
+	l, timeout := d.l, ""
+	isInFirstTerm := l.number[names.OwnTerm] == 1
+	switch {
+	case l.has(names.Role): // a role would have shown the habit at the Timeout
+	case asker != nil && (asker.stood == 1 || isInFirstTerm):
+		timeout = asker.stoodBy
+	case d.isAction() && isInFirstTerm && !d.s.hasTerm && l.number[names.MessageTerm] > 1:
+		timeout = d.c.timeoutOfTerm1
+	}
+	if timeout == "" || slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.heard != 0 }) {
 		return
 	}
-	showsFirstTerm := asker.stood == 1 || d.l.number[names.OwnTerm] == 1
-	if !showsFirstTerm || slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.heard != 0 }) {
-		return
-	}
-	d.useOf(asker.stoodBy).announces = spec.Holds
+	d.useOf(timeout).announces = spec.Holds
 	for _, s := range d.c.servers {
 		s.timedOut = s.timedOut || s.role == spec.Candidate
 	}

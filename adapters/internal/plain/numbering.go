@@ -96,7 +96,8 @@ func (d *decoder) lengthHasDummy() bool {
 		return length == l.number[names.Index]+1 && !d.holds(conventions.IndexesFromZero)
 	}
 	const firstElection = 2 // at the latest
-	mayHaveEntries := d.c.elected || l.role == spec.Leader || l.event.Step == names.BecomeLeader || l.event.Step.Topic() == names.OfLog
+	mayHaveEntries := d.c.elected || l.role == spec.Leader || l.event.Step == names.BecomeLeader || l.event.Step.Topic() == names.OfLog ||
+		l.number[names.Match] > 0
 	return length == 1 && !mayHaveEntries && l.number[l.first(names.OwnTerm, names.Term)] <= firstElection
 }
 
