@@ -27,12 +27,14 @@ func (d *decoder) timeout(c spec.State) {
 	}
 	hasOldRole := has(c, spec.HasRole) && c.Role != role && !l.has(names.NewTerm)
 	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && !s.mayCampaignIn(s.term)
-	if d.use.announces == spec.Unknown {
+	mayAgreeWithFirst := keepsTerm && c.CurrentTerm > 1 && d.c.timeoutOfTerm1 == l.title // both may begin a pre-vote
+	if d.use.announces == spec.Unknown || mayAgreeWithFirst {
 		d.learnAnnouncement(hasOldRole, keepsTerm)
 	}
 	hasOneName := d.timeoutNames() == 1
 	repeatsOther := (keepsTerm || s.stoodBlindly) && s.role == spec.Candidate && s.stoodBy != l.title
-	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate)
+	endsPreVote := s.inPreVote && c.CurrentTerm == s.term+1
+	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate && !endsPreVote)
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
 	s.stoodBy = l.title
@@ -54,7 +56,7 @@ func (d *decoder) timeout(c spec.State) {
 	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
 		d.guess(s.stoodGuesses...)
 	}
-	if c.CurrentTerm == 1 {
+	if c.CurrentTerm == 1 && c.Role != spec.Candidate && c.VotedFor != s.id && !d.shared().campaigns {
 		d.c.timeoutOfTerm1 = l.title
 	}
 	setRole(&c, role)
@@ -90,11 +92,20 @@ func (d *decoder) learnFirstTimeout(term uint64) {
 	}
 }
 
+// confirmFirstTimeout notes that a Timeout has led to term 1, if the line shows an election in that term.
+func (d *decoder) confirmFirstTimeout() {
+	step := d.l.event.Step
+	if (step == names.RequestVote || step == names.BecomeLeader) && !d.l.pre && d.messageTerm() == 1 {
+		d.c.timeoutOfTerm1 = ""
+	}
+}
+
 // askerOfNextTerm returns the server whose request for a vote arrives on the line, if that is one term ahead of its own lines; otherwise nil.
 func (d *decoder) askerOfNextTerm() *server {
 	l := d.l
 	arrives := l.event.Step == names.UpdateTerm || l.event.Step == names.RequestVote && !l.event.Response
-	if !arrives || l.pre || !l.namesAction() {
+	mayBePreVote := l.pre || l.result == spec.Fails // it then asks for a term that it has not entered
+	if !arrives || mayBePreVote || !l.namesAction() {
 		return nil
 	}
 	sender := d.resolve(l.text(names.From))
@@ -112,6 +123,8 @@ func (d *decoder) learnFromFirstArrival(asker *server) {
 	l, timeout := d.l, ""
 	isInFirstTerm := l.number[names.OwnTerm] == 1
 	switch {
+	case !d.c.WholeRun && !isInFirstTerm: // no term is early, and the line of a further Timeout may be missing
+	case asker != nil && asker.vote == asker.id: // its Timeout has shown its effect
 	case l.has(names.Role): // a role would have shown the habit at the Timeout
 	case asker != nil && (asker.stood == 1 || isInFirstTerm):
 		timeout = asker.stoodBy
@@ -145,6 +158,7 @@ func (d *decoder) beginElections() {
 	if saysSo || l.event.Step == names.BecomeFollower {
 		own.timedOut = false
 	}
+	d.confirmFirstTimeout()
 	asker := d.askerOfNextTerm()
 	d.learnFromFirstArrival(asker)
 	for _, s := range d.c.servers {
