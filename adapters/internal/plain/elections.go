@@ -56,7 +56,8 @@ func (d *decoder) timeout(c spec.State) {
 	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
 		d.guess(s.stoodGuesses...)
 	}
-	if c.CurrentTerm == 1 && c.Role != spec.Candidate && c.VotedFor != s.id && !d.shared().campaigns {
+	showsEffect := s.hasTerm || c.Role == spec.Candidate || c.VotedFor == s.id
+	if c.CurrentTerm == 1 && !showsEffect && !d.shared().campaigns {
 		d.c.timeoutOfTerm1 = l.title
 	}
 	setRole(&c, role)
@@ -104,7 +105,7 @@ func (d *decoder) confirmFirstTimeout() {
 func (d *decoder) askerOfNextTerm() *server {
 	l := d.l
 	arrives := l.event.Step == names.UpdateTerm || l.event.Step == names.RequestVote && !l.event.Response
-	mayBePreVote := l.pre || l.result == spec.Fails // it then asks for a term that it has not entered
+	mayBePreVote := l.pre || l.result == spec.Fails && l.number[names.OwnTerm] < l.number[names.MessageTerm] // nobody enters its term
 	if !arrives || mayBePreVote || !l.namesAction() {
 		return nil
 	}
