@@ -114,7 +114,7 @@ func (f *Folder) quorum(d *survivors.Disk) {
 func (f *Folder) keepLeader() {
 	var d survivors.Disk
 	f.quorum(&d)
-	hidden.SetLeader(f, d.Leader, d.Term)
+	hidden.SetLeader(&f.quorumState, d.Leader, d.Term)
 }
 
 // segment adds the batches of a segment, up to the first damage. Offset k becomes index k+1.
