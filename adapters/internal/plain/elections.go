@@ -2,7 +2,6 @@ package plain
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/tidwall/gjson"
 
@@ -85,22 +84,6 @@ func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 	d.use.announces = spec.Is(hasOldRole || keepsTerm)
 }
 
-// learnFirstTimeout takes the term of a request for a vote. A cluster may start in term 1, so if a candidate of that term asks
-// first in term 2, its Timeout has shown the term before the step.
-func (d *decoder) learnFirstTimeout(term uint64) {
-	if s := d.s; d.l.namesAction() && s.stood == 1 && term == 2 && !d.c.hasSent(spec.RequestVoteRequest) {
-		d.useOf(s.stoodBy).announces = spec.Holds
-	}
-}
-
-// confirmFirstTimeout notes that a Timeout has led to term 1, if the line shows an election in that term.
-func (d *decoder) confirmFirstTimeout() {
-	step := d.l.event.Step
-	if (step == names.RequestVote || step == names.BecomeLeader) && !d.l.pre && d.messageTerm() == 1 {
-		d.c.timeoutOfTerm1 = ""
-	}
-}
-
 // askerOfNextTerm returns the server whose request for a vote arrives on the line, if that is one term ahead of its own lines; otherwise nil.
 func (d *decoder) askerOfNextTerm() *server {
 	l := d.l
@@ -118,26 +101,14 @@ func (d *decoder) askerOfNextTerm() *server {
 	return nil
 }
 
-// learnFromFirstArrival is [decoder.learnFirstTimeout] for a log without sends. Its first message comes from such an asker, or
-// reaches a server that has started in term 1, which no Timeout can then have led to.
-func (d *decoder) learnFromFirstArrival(asker *server) {
-	l, timeout := d.l, ""
-	isInFirstTerm := l.number[names.OwnTerm] == 1
-	switch {
-	case !d.c.WholeRun && !isInFirstTerm: // no term is early, and the line of a further Timeout may be missing
-	case asker != nil && asker.vote == asker.id: // its Timeout has shown its effect
-	case l.has(names.Role): // a role would have shown the habit at the Timeout
-	case asker != nil && (asker.stood == 1 || isInFirstTerm):
-		timeout = asker.stoodBy
-	case d.isAction() && isInFirstTerm && !d.s.hasTerm && l.number[names.MessageTerm] > 1:
-		timeout = d.c.timeoutOfTerm1
-	}
-	if timeout == "" || slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.heard != 0 }) {
+// endLatePreVote withdraws the announced election of a server whose pre-vote is refused, because a rival has begun that term.
+func (d *decoder) endLatePreVote() {
+	l := d.l
+	if !l.pre || l.result != spec.Fails || l.event.Response || l.number[names.OwnTerm] < d.messageTerm() {
 		return
 	}
-	d.useOf(timeout).announces = spec.Holds
-	for _, s := range d.c.servers {
-		s.timedOut = s.timedOut || s.role == spec.Candidate
+	if sender := d.peer(names.From); sender != nil && sender.term+1 == d.messageTerm() {
+		sender.timedOut = false
 	}
 }
 
@@ -160,6 +131,7 @@ func (d *decoder) beginElections() {
 		own.timedOut = false
 	}
 	d.confirmFirstTimeout()
+	d.endLatePreVote()
 	asker := d.askerOfNextTerm()
 	d.learnFromFirstArrival(asker)
 	for _, s := range d.c.servers {
