@@ -36,7 +36,7 @@ func (d *decoder) timeout(c spec.State) {
 	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate && !endsPreVote)
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
-	s.stoodBy = l.title
+	s.stoodBy, s.isLate = l.title, false
 	if hasOldRole || repeatsOther || announces || wasMisread {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
 		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun) // otherwise a pre-vote may follow, and fail
@@ -101,14 +101,14 @@ func (d *decoder) askerOfNextTerm() *server {
 	return nil
 }
 
-// endLatePreVote withdraws the announced election of a server whose pre-vote is refused, because a rival has begun that term.
-func (d *decoder) endLatePreVote() {
+// noteLatePreVote notes a pre-vote that is refused because a rival has begun its term. Lines of that term then show no election of its sender.
+func (d *decoder) noteLatePreVote() {
 	l := d.l
 	if !l.pre || l.result != spec.Fails || l.event.Response || l.number[names.OwnTerm] < d.messageTerm() {
 		return
 	}
 	if sender := d.peer(names.From); sender != nil && sender.term+1 == d.messageTerm() {
-		sender.timedOut = false
+		sender.isLate = true
 	}
 }
 
@@ -131,11 +131,11 @@ func (d *decoder) beginElections() {
 		own.timedOut = false
 	}
 	d.confirmFirstTimeout()
-	d.endLatePreVote()
+	d.noteLatePreVote()
 	asker := d.askerOfNextTerm()
 	d.learnFromFirstArrival(asker)
 	for _, s := range d.c.servers {
-		if s.timedOut && (term == s.term+1 || s == asker) {
+		if s.timedOut && (term == s.term+1 && !s.isLate || s == asker) {
 			d.s, s.timedOut = s, false
 			d.inherit(s)
 			d.remember(d.add(spec.Timeout), spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term + 1, Role: spec.Candidate})
