@@ -101,14 +101,22 @@ func (d *decoder) askerOfNextTerm() *server {
 	return nil
 }
 
-// noteLatePreVote notes a pre-vote that is refused because a rival has begun its term. Lines of that term then show no election of its sender.
+// noteLatePreVote notes a pre-vote that is refused because a rival has begun its term. Lines of that term then show no election of its
+// sender, until it asks for a vote.
 func (d *decoder) noteLatePreVote() {
 	l := d.l
-	if !l.pre || l.result != spec.Fails || l.event.Response || l.number[names.OwnTerm] < d.messageTerm() {
+	if !l.pre && l.event.Step != names.RequestVote || l.event.Response {
 		return
 	}
-	if sender := d.peer(names.From); sender != nil && sender.term+1 == d.messageTerm() {
-		sender.isLate = true
+	from := d.resolve(l.text(l.first(names.From, names.Candidate)))
+	for _, sender := range d.c.servers {
+		switch {
+		case d.c.NameOf(sender.id) != from || sender.term+1 != d.messageTerm():
+		case !l.pre:
+			sender.isLate = false
+		case l.result == spec.Fails && l.number[names.OwnTerm] >= d.messageTerm():
+			sender.isLate = true
+		}
 	}
 }
 
