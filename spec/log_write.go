@@ -124,7 +124,8 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
 	term := s.term.Range
-	if c := &m.action.After; c.Has&HasTerm != 0 && term.open() && m.missing.byAuthorsChoice && !m.lineIsState { // only this event shows it
+	// Term 0 is exempt, as in [Machine.admitEntry].
+	if c := &m.action.After; c.CurrentTerm > 0 && term.open() && m.missing.byAuthorsChoice && !m.lineIsState { // only this event shows it
 		term = exactly(c.CurrentTerm, m.by)
 	}
 	truth := term.reaches(e.Term).Or(Is(bootstraps))
