@@ -58,7 +58,8 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	}
 	m.isReached = m.isReached || a.Ref == m.at
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
-	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || a.Kind == spec.Timeout && a.Server != m.leader
+	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
+	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || campaigns && a.Server != m.leader
 	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
 		m.votedForOther.Add(a.Server)
 	}

@@ -12,35 +12,35 @@ import (
 
 // This file decodes the start of an election, and looks for double votes and for majorities that are too small. Where the line may have a
 // harmless meaning, it marks the step as a guess or asks the user (doubts.go), and reports no violation itself.
-//
-// A line "announces" an election if it is logged before the server raises its term. The Timeout step is then put off until a later line
-// shows the new term; see [decoder.beginElections].
+// For a line that comes before the new term, see announced.go.
 
 // timeout reads the start of an election. Programs log it before they raise the term, after it, or both.
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
 	role := spec.Candidate
-	if d.isTimeoutAction(c) {
+	isOpen := d.isTimeoutOpen()
+	if !isOpen && d.isTimeoutAction(c) {
 		c = d.afterStep(c, inRole(role))
 		role = c.Role
 	}
 	hasOldRole := has(c, spec.HasRole) && c.Role != role && !l.has(names.NewTerm)
-	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && !s.mayCampaignIn(s.term)
-	mayAgreeWithFirst := keepsTerm && c.CurrentTerm > 1 && d.c.timeoutOfTerm1 == l.title // both may begin a pre-vote
-	if d.use.announces == spec.Unknown || mayAgreeWithFirst {
+	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && (isOpen || !s.mayCampaignIn(s.term))
+	// In an excerpt, the server may have been in a term that others have reached.
+	mayHaveHadTerm := (!s.hasTerm || c.CurrentTerm == s.term && !keepsTerm) && c.CurrentTerm != 0 && c.CurrentTerm <= d.shared().highestTerm
+	tellsNothing := l.namesAction() && !d.c.WholeRun && !has(c, spec.HasRole) && mayHaveHadTerm
+	if d.use.announces == spec.Unknown && !tellsNothing || isOpen && (keepsTerm || c.CurrentTerm > d.shared().highestTerm) {
 		d.learnAnnouncement(hasOldRole, keepsTerm)
 	}
 	hasOneName := d.timeoutNames() == 1
 	repeatsOther := (keepsTerm || s.stoodBlindly) && s.role == spec.Candidate && s.stoodBy != l.title
-	endsPreVote := s.inPreVote && c.CurrentTerm == s.term+1
-	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate && !endsPreVote)
+	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate)
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
-	s.stoodBy, s.isLate = l.title, false
+	s.stoodBy, s.mayPreVote, s.mayHaveBegun = l.title, l.namesAction(), false
 	if hasOldRole || repeatsOther || announces || wasMisread {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
-		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun) // otherwise a pre-vote may follow, and fail
 		d.step(spec.Observe, c)
+		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun) // otherwise a pre-vote may follow, and fail
 		return
 	}
 	if !has(c, spec.HasTerm) && !hasOneName { // the other name may show it
@@ -55,12 +55,11 @@ func (d *decoder) timeout(c spec.State) {
 	if c.CurrentTerm == s.stood && s.term < s.stood { // its last election in that term may have been a pre-vote
 		d.guess(s.stoodGuesses...)
 	}
-	showsEffect := s.hasTerm || c.Role == spec.Candidate || c.VotedFor == s.id
-	if c.CurrentTerm == 1 && !showsEffect && !d.shared().campaigns {
-		d.c.timeoutOfTerm1 = l.title
-	}
+	d.noteFirstTimeout(c)
 	setRole(&c, role)
 	d.step(spec.Timeout, c)
+	s.mayHaveBegun = d.c.first.title == l.title && hasOneName
+	s.timedOut = s.mayHaveBegun
 }
 
 // isTimeoutAction reports whether a line with the state c is a Timeout that must leave a candidate of a new term.
@@ -82,42 +81,7 @@ func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 		}
 	}
 	d.use.announces = spec.Is(hasOldRole || keepsTerm)
-}
-
-// askerOfNextTerm returns the server whose request for a vote arrives on the line, if that is one term ahead of its own lines; otherwise nil.
-func (d *decoder) askerOfNextTerm() *server {
-	l := d.l
-	arrives := l.event.Step == names.UpdateTerm || l.event.Step == names.RequestVote && !l.event.Response
-	mayBePreVote := l.pre || l.result == spec.Fails && l.number[names.OwnTerm] < l.number[names.MessageTerm] // nobody enters its term
-	if !arrives || mayBePreVote || !l.namesAction() {
-		return nil
-	}
-	sender := d.resolve(l.text(names.From))
-	for _, s := range d.c.servers {
-		if s.term+1 == l.number[names.MessageTerm] && d.c.NameOf(s.id) == sender {
-			return s
-		}
-	}
-	return nil
-}
-
-// noteLatePreVote notes a pre-vote that is refused because a rival has begun its term. Lines of that term then show no election of its
-// sender, until it asks for a vote.
-func (d *decoder) noteLatePreVote() {
-	l := d.l
-	if !l.pre && l.event.Step != names.RequestVote || l.event.Response {
-		return
-	}
-	from := d.resolve(l.text(l.first(names.From, names.Candidate)))
-	for _, sender := range d.c.servers {
-		switch {
-		case d.c.NameOf(sender.id) != from || sender.term+1 != d.messageTerm():
-		case !l.pre:
-			sender.isLate = false
-		case l.result == spec.Fails && l.number[names.OwnTerm] >= d.messageTerm():
-			sender.isLate = true
-		}
-	}
+	d.reopenOwnVote()
 }
 
 // timeoutNames returns how many events have begun an election.
@@ -128,29 +92,6 @@ func (d *decoder) timeoutNames() (n int) {
 		}
 	}
 	return n
-}
-
-// beginElections adds the elections that were only announced, once a line shows that their term has begun.
-func (d *decoder) beginElections() {
-	l, own, guesses := d.l, d.s, d.guesses
-	term := max(l.number[names.NewTerm], l.number[names.OwnTerm], l.number[names.Term])
-	saysSo := l.event.Step == names.Timeout && l.title != own.stoodBy
-	if saysSo || l.event.Step == names.BecomeFollower {
-		own.timedOut = false
-	}
-	d.confirmFirstTimeout()
-	d.noteLatePreVote()
-	asker := d.askerOfNextTerm()
-	d.learnFromFirstArrival(asker)
-	for _, s := range d.c.servers {
-		if s.timedOut && (term == s.term+1 && !s.isLate || s == asker) {
-			d.s, s.timedOut = s, false
-			d.inherit(s)
-			d.remember(d.add(spec.Timeout), spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term + 1, Role: spec.Candidate})
-			d.guesses = guesses
-		}
-	}
-	d.s, own.timedOut = own, false
 }
 
 // doubtVote makes a second vote in one term likely if the first may have been none, or if both may be for one server.
@@ -181,6 +122,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 	if candidate != s.id {
 		d.learn(conventions.Votes, true)
 		d.c.serverOf(candidate).backed = s.term
+		d.testVoteAfterTimeout()
 	}
 	d.testOwnVote(s, s.term, s.vote)
 	d.testVote(s.id, s.term, candidate, false)

@@ -1,50 +1,63 @@
 package plain
 
 import (
-	"slices"
+	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A cluster starts in term 0 or 1. So a first Timeout that shows term 1 may have raised the term, or not yet. This file decides that by
-// the messages after it.
+// A cluster starts in term 0 or 1. So a first Timeout that shows term 1 may have raised the term, or not yet. Until term 1 is seen to have
+// an election, a line of that event with a new term is read both ways: as an election, and as the announcement of the next.
 
-// learnFirstTimeout takes the term of a request for a vote. A cluster may start in term 1, so if a candidate of that term asks
-// first in term 2, its Timeout has shown the term before the step.
-func (d *decoder) learnFirstTimeout(term uint64) {
-	if s := d.s; d.l.namesAction() && s.stood == 1 && term == 2 && !d.c.hasSent(spec.RequestVoteRequest) {
-		d.useOf(s.stoodBy).announces = spec.Holds
-	}
+// firstTimeout is what such a line has shown. It is zero if there is none, and once the question is decided.
+type firstTimeout struct {
+	title       string
+	showsEffect bool // a role or an earlier term suggests that it has raised the term
+	deniesVote  bool // we have concluded from it that Timeout casts no vote
 }
 
-// confirmFirstTimeout notes that a Timeout has led to term 1, if the line shows an election in that term.
-func (d *decoder) confirmFirstTimeout() {
-	step := d.l.event.Step
-	if (step == names.RequestVote || step == names.BecomeLeader) && !d.l.pre && d.messageTerm() == 1 {
-		d.c.timeoutOfTerm1 = ""
-	}
-}
-
-// learnFromFirstArrival is [decoder.learnFirstTimeout] for a log without sends. Its first message comes from such an asker, or
-// reaches a server that has started in term 1, which no Timeout can then have led to.
-func (d *decoder) learnFromFirstArrival(asker *server) {
-	l, timeout := d.l, ""
-	isInFirstTerm := l.number[names.OwnTerm] == 1
-	switch {
-	case !d.c.WholeRun && !isInFirstTerm: // no term is early, and the line of a further Timeout may be missing
-	case asker != nil && asker.vote == asker.id: // its Timeout has shown its effect
-	case l.has(names.Role): // a role would have shown the habit at the Timeout
-	case asker != nil && (asker.stood == 1 || isInFirstTerm):
-		timeout = asker.stoodBy
-	case d.isAction() && isInFirstTerm && !d.s.hasTerm && l.number[names.MessageTerm] > 1:
-		timeout = d.c.timeoutOfTerm1
-	}
-	if timeout == "" || slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.heard != 0 }) {
+// noteFirstTimeout takes the state of a Timeout that is about to be read as an election.
+func (d *decoder) noteFirstTimeout(c spec.State) {
+	if c.CurrentTerm != 1 || c.VotedFor == d.s.id || d.shared().campaigns || !d.l.isStated() && !d.c.WholeRun {
 		return
 	}
-	d.useOf(timeout).announces = spec.Holds
+	d.c.first = firstTimeout{title: d.l.title, showsEffect: d.s.hasTerm || c.Role == spec.Candidate, deniesVote: has(c, spec.HasVote) && d.isOwnVoteOpen()}
+}
+
+// isTimeoutOpen reports whether the current Timeout may show that its event comes before the new term, or after it.
+func (d *decoder) isTimeoutOpen() bool {
+	return d.c.first.title == d.l.title && (!d.c.first.showsEffect || d.use.announces == spec.Holds)
+}
+
+// confirmFirstTimeout decides the question, if the line shows an election in term 1.
+func (d *decoder) confirmFirstTimeout() {
+	l := d.l
+	title := d.c.first.title
+	if title == "" || l.pre || d.messageTerm() != 1 {
+		return
+	}
+	mayRefusePreVote := l.event.Response && l.result == spec.Fails
+	leads := l.role == spec.Leader || l.event.Step == names.BecomeLeader || l.event.Step == names.ClientRequest
+	if l.event.IsMessage() && !mayRefusePreVote || leads || l.event.Step == names.UpdateTerm {
+		if d.useOf(title).announces == spec.Holds && d.timeoutNames() == 1 {
+			d.raise("first term", fmt.Sprintf("term 1 has an election, so %s shows the new term; then an earlier one has kept its term, or has no line", title))
+		}
+		d.c.first = firstTimeout{}
+		d.dropAnnouncements()
+	}
+}
+
+// reopenOwnVote takes back what the first Timeout has said about a candidate's vote, if it turns out to have been no election.
+func (d *decoder) reopenOwnVote() {
+	first := &d.c.first
+	if !first.deniesVote || d.useOf(first.title).announces != spec.Holds {
+		return
+	}
+	first.deniesVote = false
+	d.c.Adopt(conventions.LeavingOpen(d.c.Conventions, conventions.SelfVote))
 	for _, s := range d.c.servers {
-		s.timedOut = s.timedOut || s.role == spec.Candidate
+		s.campaigned = 0
 	}
 }

@@ -42,11 +42,13 @@ func (d *decoder) isOwnVoteOpen() bool {
 	return conventions.IsOpen(d.c.Conventions, conventions.SelfVote)
 }
 
+func (d *decoder) mayVoteAtOnce() bool { return d.isOwnVoteOpen() || d.holds(conventions.SelfVote) }
+
 // followOwnVote looks for the answer in a step of the current server.
 func (d *decoder) followOwnVote(a *spec.Action) {
 	s, c := d.s, &a.After
 	lacksVote := has(*c, spec.HasVote) && c.VotedFor == spec.Nil
-	if c.Role >= spec.Candidate {
+	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 {
 		d.noteCampaign(s, c.CurrentTerm)
 	}
 	switch {
@@ -57,6 +59,8 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(false)
 	case a.Kind == spec.Timeout && c.VotedFor == s.id, a.Kind == spec.BecomeLeader && d.winsByUnloggedVote():
 		d.learnOwnVote(true)
+	case a.Kind == spec.BecomeLeader && c.VotedFor == s.id:
+		d.storeVote(*c)
 	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
 		s.campaigned = 0
 	case lacksVote && s.hasCampaignedIn(s.term):
@@ -107,8 +111,7 @@ func (d *decoder) noteCampaign(s *server, term uint64) {
 
 // testOwnVote doubts the vote of such a candidate in a term, if it is for a rival.
 func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
-	mayVoteAtOnce := d.isOwnVoteOpen() || d.holds(conventions.SelfVote)
-	if mayVoteAtOnce && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id {
+	if d.mayVoteAtOnce() && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id {
 		d.doubtOwnVote(s, "votes for "+d.c.NameOf(vote))
 	}
 }

@@ -117,7 +117,7 @@ func (d *decoder) keepLeadership(hasFollowed bool) {
 	if l.event.IsMessage() {
 		return
 	}
-	named := d.c.serverOf(d.c.Find(d.resolve(l.text(names.Leader))))
+	named := d.named(names.Leader)
 	if d.shared().acting.Has(named.id) && named.led == 0 && named.stood != s.term {
 		d.doubtKey(names.Leader)
 		d.add(spec.Receive).Message = spec.Message{Type: spec.HeartbeatRequest, Has: spec.MsgTerm, From: named.id, To: s.id, Term: s.term}

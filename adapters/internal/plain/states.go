@@ -239,7 +239,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.noteCampaign(s, s.stood)
 	}
 	if entersTerm {
-		s.role, s.vote = spec.UnknownRole, spec.Nil
+		s.role, s.vote, s.timedOut = spec.UnknownRole, spec.Nil, false
 	}
 	if has(c, spec.HasTerm) {
 		s.term, s.hasTerm, s.stoodBlindly = c.CurrentTerm, true, false
@@ -274,9 +274,9 @@ func (d *decoder) rememberRole(a *spec.Action) {
 	case was:
 	case spec.Leader:
 		s.led, s.firstOwn, s.skipped, d.c.elected = s.term, 0, "", true
-		s.inherited = d.shared().committed
+		s.inherited, s.timedOut = d.shared().committed, false
 	case spec.Candidate:
-		s.inPreVote = false
+		s.inPreVote, s.firstStood = false, cmp.Or(s.firstStood, s.term)
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
 		if !d.l.isStated() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
@@ -329,11 +329,16 @@ func (d *decoder) observeState(c spec.State) {
 	}
 	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))
 	d.step(spec.Observe, c)
-	if isNewVote { // a vote that is logged counts as stored. The entries beside it need not be
-		stored := d.add(spec.Observe)
-		stored.Flags = spec.Durable
-		stored.After = spec.State{Has: c.Has & (spec.HasTerm | spec.HasVote), CurrentTerm: c.CurrentTerm, VotedFor: c.VotedFor}
+	if isNewVote {
+		d.storeVote(c)
 	}
+}
+
+// storeVote adds that the vote in c is on disk, since a vote that is logged counts as stored. The entries beside it need not be.
+func (d *decoder) storeVote(c spec.State) {
+	stored := d.add(spec.Observe)
+	stored.Flags = spec.Durable
+	stored.After = spec.State{Has: c.Has & (spec.HasTerm | spec.HasVote), CurrentTerm: c.CurrentTerm, VotedFor: c.VotedFor}
 }
 
 // eventBesideStates reads a line that lists the servers, or shows the state of each. name is the server of its event, or "".

@@ -39,7 +39,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		w.stops(l)
 		return
 	case spec.Timeout:
-		if term := a.After.CurrentTerm; a.After.Has&spec.HasTerm != 0 {
+		if term := a.After.CurrentTerm; a.After.Has&spec.HasTerm != 0 && a.Flags&spec.Tentative == 0 {
 			w.turns(l, spec.Candidate, term)
 			w.campaign(l.ID, term)
 		}

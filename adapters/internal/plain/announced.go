@@ -1,0 +1,215 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A line "announces" an election if it shows the term before it. This file adds the Timeout step once a later line needs it.
+//
+// The action Timeout may also begin a pre-vote, which may take long, or fail. Its server can then reach the next term without an election.
+// So the step is tentative, and casts no vote, until a line proves the campaign.
+
+// preVotes names the doubt whether an announced election may fail to begin.
+const preVotes = "pre-votes"
+
+// beginElections adds the announced elections that the current line needs. It reports whether the step of the line is put off.
+func (d *decoder) beginElections() (isPutOff bool) {
+	l, own := d.l, d.s
+	d.confirmFirstTimeout()
+	if l.pre || l.role == spec.PreCandidate {
+		d.learnPreVotes()
+	}
+	if !slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.timedOut || s.unproven != 0 }) {
+		return false
+	}
+	term := max(l.number[names.NewTerm], l.number[names.OwnTerm])
+	if !l.pre { // the term of a pre-vote has not begun
+		term = max(term, l.number[names.Term])
+	}
+	switch {
+	case l.event.Step != names.Timeout || l.pre:
+	case l.title != own.stoodBy && own.timedOut:
+		d.dropAnnouncements()
+	case l.title != own.stoodBy && own.unproven == term && term != 0 && d.use.announces == spec.Unknown: // it follows the line of its term
+		d.learnAnnouncement(false, false)
+		d.dropAnnouncements()
+		d.proveCampaign(own, term)
+	case d.use.announces != spec.Holds && term <= max(own.term, 1)+1: // the line itself is the election
+		return false
+	}
+	d.beginElectionOfPeer(term)
+	d.proveOwnCampaign(term)
+	d.followAnnouncer(term)
+	return d.beginTerm(term)
+}
+
+// beginTerm adds the elections of a term that the line shows, of servers that it does not name. A whole run needs one as the cause of a
+// new term. If several may be that, a step down is put off, since the next line of its server names the sender.
+func (d *decoder) beginTerm(term uint64) (isPutOff bool) {
+	l := d.l
+	mayWait := l.stepsDown() && l.role <= spec.Follower || l.pre
+	if l.event.Step == names.UpdateTerm && l.number[names.MessageTerm] > term { // its own term is from before the step
+		term, mayWait = l.number[names.MessageTerm], false
+	}
+	isBrought := l.event.IsMessage() && !l.pre && l.has(names.From) && d.messageTerm() == term
+	needsCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought
+	var causes []*server
+	for _, s := range d.c.servers {
+		switch {
+		case !s.hasAnnounced(term):
+		case !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes && !s.mayHaveBegun: // to read a free name, we must know who campaigns
+			d.beginElection(s, false)
+		case needsCause:
+			causes = append(causes, s)
+		}
+	}
+	if len(causes) > 1 && mayWait {
+		d.entersTerm(term)
+		return true
+	}
+	for _, s := range causes {
+		d.beginElection(s, false)
+	}
+	return false
+}
+
+func (s *server) hasAnnounced(term uint64) bool { return s.timedOut && term == s.term+1 }
+
+func (l *line) stepsDown() bool {
+	return l.event.Step == names.BecomeFollower || l.event.Step == names.UpdateTerm
+}
+
+// dropAnnouncements is for a program whose elections turn out to have lines of their own.
+func (d *decoder) dropAnnouncements() {
+	for _, s := range d.c.servers {
+		s.timedOut = false
+	}
+}
+
+// beginElectionOfPeer reads what a line of a term shows of the other server that it names.
+func (d *decoder) beginElectionOfPeer(term uint64) {
+	l, e := d.l, d.l.event
+	sendsAnswer := e.Response && !e.Receives
+	key := l.first(names.Candidate, names.Leader, names.From, names.Peer)
+	switch {
+	case (sendsAnswer || e.Result != spec.Unknown) && l.has(names.To):
+		key = names.To
+	case key == names.NoKey && e.Step != names.Timeout && !l.stepsDown(): // those may show the vote of the term before
+		key = names.Vote
+	}
+	peer := d.named(key)
+	sentIn := cmp.Or(l.number[l.first(names.MessageTerm, names.Term)], term)
+	isAsker := key == names.Candidate || key == names.Leader || key == names.To || l.namesAction() && !e.Response
+	refuses := cmp.Or(l.result, e.Result) == spec.Fails
+	mayBeOld := !d.termIsSure() && term <= d.shared().highestTerm && (e.Response || cmp.Or(peer.firstStood, term) < term)
+	switch {
+	case l.pre, peer == d.s, refuses && mayBeOld:
+	case e.MaySendRequest(), key == names.Peer && e.IsMessage() && !e.Receives && l.result == spec.Unknown: // the peer may be the receiver
+	case refuses && l.has(names.OwnTerm) && l.number[names.OwnTerm] < sentIn: // nobody enters the term of a pre-vote
+	case e.IsMessage() && isAsker:
+		d.proveCampaign(peer, sentIn)
+	case peer.hasAnnounced(sentIn):
+		d.beginElection(peer, !e.Response && sentIn > d.shared().highestTerm)
+	}
+}
+
+// named returns the server under a key. Unlike [decoder.peer] it adds none, and returns one with the id Nil instead.
+func (d *decoder) named(k names.Key) *server { return d.c.serverOf(d.c.Find(d.resolve(d.l.text(k)))) }
+
+// proveOwnCampaign looks for what only a candidate or a leader does, on a line of a term.
+func (d *decoder) proveOwnCampaign(term uint64) {
+	l, s, e := d.l, d.s, d.l.event
+	asks := (e.Sends || e.Request && cmp.Or(d.named(names.To).id, s.id) != s.id) && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
+	getsVote := e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
+	wins := e.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, s.id) == s.id
+	switch {
+	case l.role >= spec.Candidate && !l.stepsDown():
+		d.proveCampaign(s, term)
+	case wins, e.Step == names.RequestVote && !l.pre && (asks || getsVote):
+		d.proveCampaign(s, d.messageTerm())
+	}
+}
+
+// followAnnouncer decides by a line of a term whether the election that its server has announced begins, is over, or may still come.
+func (d *decoder) followAnnouncer(term uint64) {
+	l, s, e := d.l, d.s, d.l.event
+	isTold := e.Step == names.BecomeFollower || e.Step == names.UpdateTerm && l.hasAny(names.From, names.MessageTerm)
+	isNext, hasRival := term == s.term+1, s.term < d.shared().highestTerm
+	switch {
+	case !s.timedOut:
+	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
+		s.timedOut = false
+	case isNext, hasRival && (term > s.term || !l.hasTerm() && !l.pre && !s.mayHaveBegun):
+		d.beginElection(s, false)
+	default:
+		if l.has(names.OwnTerm) && term == s.term && !s.mayHaveBegun && l.namesAction() {
+			d.learnPreVotes()
+		}
+		follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
+		s.timedOut = !follows && !l.stepsDown() && e.Step.Topic() != names.OfProcess
+	}
+}
+
+// proveCampaign notes that s has campaigned in a term.
+func (d *decoder) proveCampaign(s *server, term uint64) {
+	switch {
+	case s.hasAnnounced(term):
+		d.beginElection(s, true)
+	case s.unproven == term && term != 0:
+		s.unproven, s.campaigned = 0, term
+		if s.term == term && !d.c.Conventions.Denies(conventions.SelfVote) {
+			d.addFor(s, spec.Send, 0, inTerm(term)).Message = spec.Message{
+				Type: spec.RequestVoteResponse, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: s.id, Term: term, Success: true,
+			}
+		}
+		d.testOwnVote(s, s.voted, s.vote)
+	}
+}
+
+// beginElection adds the election that s has announced.
+func (d *decoder) beginElection(s *server, isProven bool) {
+	if isProven && s.mayHaveBegun {
+		d.useOf(s.stoodBy).announces = spec.Holds
+		d.reopenOwnVote()
+	}
+	var flags spec.ActionFlags
+	if !isProven && (s.mayPreVote || s.mayHaveBegun || d.c.hasPreVotes) {
+		s.unproven, flags = s.term+1, spec.Tentative
+	}
+	d.addFor(s, spec.Timeout, flags, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term + 1, Role: spec.Candidate})
+}
+
+// addFor adds a step of any server to those of the line.
+func (d *decoder) addFor(s *server, kind spec.Kind, flags spec.ActionFlags, c spec.State) *spec.Action {
+	own, guesses := d.s, d.guesses
+	d.s = s
+	d.inherit(s)
+	a := d.add(kind)
+	a.Flags = flags
+	d.remember(a, c)
+	d.s, d.guesses = own, guesses
+	return a
+}
+
+// learnPreVotes notes that a server can stay in its term after a Timeout.
+func (d *decoder) learnPreVotes() {
+	d.c.hasPreVotes = true
+	conventions.Settle(&d.c.Recording, preVotes)
+}
+
+// testVoteAfterTimeout doubts a vote of the current server for a rival, if only a pre-vote excuses it and no line has shown one.
+// If requests have lines, a campaign would have them too. A Timeout in term 1 may have announced nothing.
+func (d *decoder) testVoteAfterTimeout() {
+	s := d.s
+	isExcused := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) || s.mayHaveBegun || s.term == 2 && d.c.first.title != ""
+	if s.unproven == s.term && s.term != 0 && !isExcused && d.mayVoteAtOnce() {
+		d.raise(preVotes, fmt.Sprintf("%s votes for %s in term %d, after a Timeout in the term before; that is legal only if it has not voted for itself, "+
+			"as after a lost pre-vote; log BecomeCandidate with the new term", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
+	}
+}
