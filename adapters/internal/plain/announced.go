@@ -18,15 +18,15 @@ import (
 // preVotes names the doubt whether an announced election may fail to begin.
 const preVotes = "pre-votes"
 
-// beginElections adds the announced elections that the current line needs. It reports whether the step of the line is put off.
-func (d *decoder) beginElections() (isPutOff bool) {
+// beginElections adds the announced elections that the current line needs.
+func (d *decoder) beginElections() {
 	l, own := d.l, d.s
 	d.confirmFirstTimeout()
 	if l.pre || l.role == spec.PreCandidate {
 		d.learnPreVotes()
 	}
 	if !slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.timedOut || s.unproven != 0 }) {
-		return false
+		return
 	}
 	term := max(l.number[names.NewTerm], l.number[names.OwnTerm])
 	if !l.pre { // the term of a pre-vote has not begun
@@ -41,42 +41,42 @@ func (d *decoder) beginElections() (isPutOff bool) {
 		d.dropAnnouncements()
 		d.proveCampaign(own, term)
 	case d.use.announces != spec.Holds && term <= max(own.term, 1)+1: // the line itself is the election
-		return false
+		return
 	}
-	d.beginElectionOfPeer(term)
+	d.beginElectionOfPeer(cmp.Or(term, own.term))
 	d.proveOwnCampaign(term)
 	d.followAnnouncer(term)
-	return d.beginTerm(term)
+	d.beginTerm(term)
 }
 
-// beginTerm adds the elections of a term that the line shows, of servers that it does not name. A whole run needs one as the cause of a
-// new term. If several may be that, a step down is put off, since the next line of its server names the sender.
-func (d *decoder) beginTerm(term uint64) (isPutOff bool) {
+// beginTerm adds the elections of a term that the line shows, of servers that it does not name. In a whole run, a new term needs one as
+// its cause. If several may be that, none is chosen; see [decoder.excuseTerm].
+func (d *decoder) beginTerm(term uint64) {
 	l := d.l
-	mayWait := l.stepsDown() && l.role <= spec.Follower || l.pre
-	if l.event.Step == names.UpdateTerm && l.number[names.MessageTerm] > term { // its own term is from before the step
-		term, mayWait = l.number[names.MessageTerm], false
-	}
 	isBrought := l.event.IsMessage() && !l.pre && l.has(names.From) && d.messageTerm() == term
-	needsCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought
-	var causes []*server
+	isCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought && d.c.announcersOf(term) == 1
+	hasFreeName := !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes // to read it, we must know who campaigns
 	for _, s := range d.c.servers {
-		switch {
-		case !s.hasAnnounced(term):
-		case !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes && !s.mayHaveBegun: // to read a free name, we must know who campaigns
+		if s.hasAnnounced(term) && (isCause || hasFreeName && !s.mayHaveBegun) {
 			d.beginElection(s, false)
-		case needsCause:
-			causes = append(causes, s)
 		}
 	}
-	if len(causes) > 1 && mayWait {
-		d.entersTerm(term)
-		return true
+}
+
+// excuseTerm lets a step enter a term whose election is only announced so far. The Timeout that has caused it may still come.
+func (d *decoder) excuseTerm(a *spec.Action) {
+	if term := a.After.CurrentTerm; a.Kind != spec.Timeout && term > d.shared().highestTerm && d.c.announcersOf(term) > 0 {
+		a.Flags |= spec.Ahead
 	}
-	for _, s := range causes {
-		d.beginElection(s, false)
+}
+
+func (c *cluster) announcersOf(term uint64) (n int) {
+	for _, s := range c.servers {
+		if s.hasAnnounced(term) {
+			n++
+		}
 	}
-	return false
+	return n
 }
 
 func (s *server) hasAnnounced(term uint64) bool { return s.timedOut && term == s.term+1 }
@@ -129,6 +129,8 @@ func (d *decoder) proveOwnCampaign(term uint64) {
 	getsVote := e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
 	wins := e.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, s.id) == s.id
 	switch {
+	case wins && !l.hasTerm() && s.timedOut && s.role != spec.Candidate:
+		d.beginElection(s, true)
 	case l.role >= spec.Candidate && !l.stepsDown():
 		d.proveCampaign(s, term)
 	case wins, e.Step == names.RequestVote && !l.pre && (asks || getsVote):
@@ -145,14 +147,16 @@ func (d *decoder) followAnnouncer(term uint64) {
 	case !s.timedOut:
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false
-	case isNext, hasRival && (term > s.term || !l.hasTerm() && !l.pre && !s.mayHaveBegun):
+	case isNext, hasRival && term > s.term:
+		s.mayPreVote = s.mayPreVote || isTold || !isNext // a message has brought it here
 		d.beginElection(s, false)
 	default:
 		if l.has(names.OwnTerm) && term == s.term && !s.mayHaveBegun && l.namesAction() {
 			d.learnPreVotes()
 		}
 		follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
-		s.timedOut = !follows && !l.stepsDown() && e.Step.Topic() != names.OfProcess
+		mayWait := d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction()
+		s.timedOut = mayWait && !follows && !l.stepsDown() && e.Step.Topic() != names.OfProcess
 	}
 }
 

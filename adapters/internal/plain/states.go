@@ -240,6 +240,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	if entersTerm {
 		s.role, s.vote, s.timedOut = spec.UnknownRole, spec.Nil, false
+		d.excuseTerm(a)
 	}
 	if has(c, spec.HasTerm) {
 		s.term, s.hasTerm, s.stoodBlindly = c.CurrentTerm, true, false
