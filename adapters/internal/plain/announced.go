@@ -22,10 +22,12 @@ const preVotes = "pre-votes"
 func (d *decoder) beginElections() {
 	l, own := d.l, d.s
 	d.confirmFirstTimeout()
-	if l.pre || l.role == spec.PreCandidate {
+	beginsPreVote := l.event.Step == names.BecomePreCandidate // its term may be the one that it asks about
+	if l.pre || beginsPreVote || l.role == spec.PreCandidate {
 		d.learnPreVotes()
 	}
-	if !slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.timedOut || s.unproven != 0 }) {
+	isOpen := func(s *server) bool { return s.timedOut || s.unproven != 0 }
+	if beginsPreVote || l.event.Step != names.Timeout && !slices.ContainsFunc(d.c.servers, isOpen) {
 		return
 	}
 	term := max(l.number[names.NewTerm], l.number[names.OwnTerm])
@@ -36,7 +38,7 @@ func (d *decoder) beginElections() {
 	case l.event.Step != names.Timeout || l.pre:
 	case l.title != own.stoodBy && own.timedOut:
 		d.dropAnnouncements()
-	case l.title != own.stoodBy && own.unproven == term && term != 0 && d.use.announces == spec.Unknown: // it follows the line of its term
+	case d.isLateElection(term):
 		d.learnAnnouncement(false, false)
 		d.dropAnnouncements()
 		d.proveCampaign(own, term)
@@ -49,12 +51,21 @@ func (d *decoder) beginElections() {
 	d.beginTerm(term)
 }
 
+// isLateElection reports whether a new event is the line of an election that we have already added, since an earlier line needed it.
+func (d *decoder) isLateElection(term uint64) bool {
+	s := d.s
+	if d.use.announces != spec.Unknown || s.stoodBy == "" || s.stood != term || term == 0 {
+		return false
+	}
+	return s.unproven == term || d.useOf(s.stoodBy).announces == spec.Holds
+}
+
 // beginTerm adds the elections of a term that the line shows, of servers that it does not name. In a whole run, a new term needs one as
 // its cause. If several may be that, none is chosen; see [decoder.excuseTerm].
 func (d *decoder) beginTerm(term uint64) {
 	l := d.l
 	isBrought := l.event.IsMessage() && !l.pre && l.has(names.From) && d.messageTerm() == term
-	isCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought && d.c.announcersOf(term) == 1
+	isCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought && l.role < spec.Candidate && d.c.announcersOf(term) == 1
 	hasFreeName := !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes // to read it, we must know who campaigns
 	for _, s := range d.c.servers {
 		if s.hasAnnounced(term) && (isCause || hasFreeName && !s.mayHaveBegun) {
@@ -151,7 +162,8 @@ func (d *decoder) followAnnouncer(term uint64) {
 		s.mayPreVote = s.mayPreVote || isTold || !isNext // a message has brought it here
 		d.beginElection(s, false)
 	default:
-		if l.has(names.OwnTerm) && term == s.term && !s.mayHaveBegun && l.namesAction() {
+		isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
+		if isOwnTerm && term == s.term && !s.mayHaveBegun && l.namesAction() {
 			d.learnPreVotes()
 		}
 		follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
