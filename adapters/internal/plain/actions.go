@@ -84,7 +84,7 @@ func (d *decoder) testNewTerm() {
 	showsSends := d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted
 	switch {
 	case sender == nil || !showsSends:
-	case sender.hasTerm && max(sender.term, sender.heard) < s.term:
+	case sender.hasTerm && d.knowsOrder() && max(sender.term, sender.heard) < s.term:
 		d.raise("unsent term", fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
 		d.raise("kept vote", fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))

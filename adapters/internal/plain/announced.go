@@ -74,9 +74,11 @@ func (d *decoder) beginTerm(term uint64) {
 	}
 }
 
-// excuseTerm lets a step enter a term whose election is only announced so far. The Timeout that has caused it may still come.
+// excuseTerm lets a step enter a term whose Timeout may still come: it is only announced so far, or it is in a file with another clock.
 func (d *decoder) excuseTerm(a *spec.Action) {
-	if term := a.After.CurrentTerm; a.Kind != spec.Timeout && term > d.shared().highestTerm && d.c.announcersOf(term) > 0 {
+	term := a.After.CurrentTerm
+	mayBeEarly := d.l.event.Step == names.UpdateTerm && d.l.has(names.MessageTerm) && !d.knowsOrder()
+	if a.Kind != spec.Timeout && !d.isScout && term > d.shared().highestTerm && (mayBeEarly || d.c.announcersOf(term) > 0) {
 		a.Flags |= spec.Ahead
 	}
 }
@@ -140,7 +142,7 @@ func (d *decoder) proveOwnCampaign(term uint64) {
 	getsVote := e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
 	wins := e.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, s.id) == s.id
 	switch {
-	case wins && !l.hasTerm() && s.timedOut && s.role != spec.Candidate:
+	case wins && !l.hasTerm() && s.timedOut && (s.backed > s.term || s.role != spec.Candidate):
 		d.beginElection(s, true)
 	case l.role >= spec.Candidate && !l.stepsDown():
 		d.proveCampaign(s, term)
@@ -180,16 +182,29 @@ func (d *decoder) proveCampaign(s *server, term uint64) {
 	case s.unproven == term && term != 0:
 		s.unproven, s.campaigned = 0, term
 		if s.term == term && !d.c.Conventions.Denies(conventions.SelfVote) {
-			d.addFor(s, spec.Send, 0, inTerm(term)).Message = spec.Message{
-				Type: spec.RequestVoteResponse, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: s.id, Term: term, Success: true,
-			}
+			d.addOwnVote(s)
 		}
 		d.testOwnVote(s, s.voted, s.vote)
 	}
 }
 
+// addOwnVote adds the vote that a tentative election has left open. After one for a rival it is a grant, so that the finding names a second vote.
+func (d *decoder) addOwnVote(s *server) {
+	if cmp.Or(s.vote, s.id) == s.id {
+		d.addFor(s, spec.Observe, 0, spec.State{Has: spec.HasTerm | spec.HasVote, CurrentTerm: s.term, VotedFor: s.id})
+		return
+	}
+	d.addFor(s, spec.Send, 0, inTerm(s.term)).Message = spec.Message{
+		Type: spec.RequestVoteResponse, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: s.id, Term: s.term, Success: true,
+	}
+}
+
 // beginElection adds the election that s has announced.
 func (d *decoder) beginElection(s *server, isProven bool) {
+	if s != d.s && d.leavesElectionToOwnFile(s) {
+		return
+	}
+	isProven = isProven || s.askedOthers == s.term+1 && !d.knowsOrder()
 	if isProven && s.mayHaveBegun {
 		d.useOf(s.stoodBy).announces = spec.Holds
 		d.reopenOwnVote()
@@ -206,7 +221,10 @@ func (d *decoder) addFor(s *server, kind spec.Kind, flags spec.ActionFlags, c sp
 	own, guesses := d.s, d.guesses
 	d.s = s
 	d.inherit(s)
-	a := d.add(kind)
+	a := &spec.Action{Kind: kind}
+	if !d.isScout || s.mayHaveBegun { // the merge places a line by its first step
+		a = d.add(kind)
+	}
 	a.Flags = flags
 	d.remember(a, c)
 	d.s, d.guesses = own, guesses

@@ -40,7 +40,8 @@ func (d *decoder) timeout(c spec.State) {
 	if hasOldRole || repeatsOther || announces || wasMisread {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
 		d.step(spec.Observe, c)
-		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun) // otherwise a pre-vote may follow, and fail
+		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
+		d.beginTermForMerge()
 		return
 	}
 	if !has(c, spec.HasTerm) && !hasOneName { // the other name may show it

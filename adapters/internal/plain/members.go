@@ -24,6 +24,7 @@ func (d *decoder) Scout(groups *spec.Groups) adapters.Decoder {
 	scout := newDecoder(groups, d.mapping, d.format)
 	scout.writers = d.writers
 	scout.Member(d.writers.file)
+	scout.joint.isScout = true
 	return scout
 }
 
@@ -37,4 +38,21 @@ func (d *decoder) decodeJointly(rec *ingest.Record, a *spec.Action) adapters.Out
 	d.headers = j.headers
 	d.writers, d.counter, d.tick = j.writers, j.counter, j.tick
 	return out
+}
+
+// beginTermForMerge makes the step of an announcement begin its term, if it is a scout's. The merge would otherwise hold back the voters'
+// lines until the candidate's next one.
+func (d *decoder) beginTermForMerge() {
+	if d.isScout && d.s.timedOut {
+		d.head.Kind, d.head.After = spec.BecomePreCandidate, inTerm(d.s.term+1)
+	}
+}
+
+// leavesElectionToOwnFile reports whether the line of another server must not begin the election of s. During a pre-vote, s may have further
+// lines in its old term, which its clock puts later. A vote without the line of its request does need that election.
+func (d *decoder) leavesElectionToOwnFile(s *server) bool {
+	l := d.l
+	sendsAnswer := l.event.Response && !l.event.Receives
+	mayLackRequest := sendsAnswer && s.askedOthers <= s.term
+	return !d.knowsOrder() && !mayLackRequest && (d.c.hasPreVotes || s.mayPreVote && l.namesAction())
 }

@@ -2,6 +2,7 @@ package plaintest
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -63,4 +64,33 @@ func writeBothWays(t *testing.T, steps []step, line func(*step) object) (joined,
 		require.NoError(t, os.WriteFile(path, text, 0o600))
 	}
 	return joined, apart
+}
+
+// TestVoterWithAnEarlyClock: its vote counts although it seems to precede the election, and a refusal does not.
+func TestVoterWithAnEarlyClock(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":%d%s}` + "\n"
+	for _, timeouts := range [][]int{{2}, {0, 1, 1}} { // the new term, or the old one with a repeated pre-vote
+		for _, grants := range []bool{true, false} {
+			request := `,"from":"n1","messageTerm":2`
+			files := map[string]string{
+				"n2": fmt.Sprintf(line, 2, "n2", "UpdateTerm", 2, request) +
+					fmt.Sprintf(line, 2, "n2", "HandleRequestVoteRequest", 2, fmt.Sprintf(`%s,"voteGranted":%t`, request, grants)),
+				"n3": fmt.Sprintf(line, 0, "n3", "Restart", 0, ""),
+			}
+			for i, term := range timeouts {
+				second := i
+				if i == len(timeouts)-1 {
+					second = 3
+				}
+				files["n1"] += fmt.Sprintf(line, second, "n1", "Timeout", term, "")
+			}
+			files["n1"] += fmt.Sprintf(line, 4, "n1", "BecomeLeader", 2, "")
+			directory := t.TempDir()
+			for server, text := range files {
+				require.NoError(t, os.WriteFile(filepath.Join(directory, server+".log"), []byte(text), 0o600))
+			}
+			got, detail := outcome(checkRun(t, directory, wholeRun))
+			assert.Equal(t, grants, got == "conforms", "%v: %s %s", timeouts, got, detail)
+		}
+	}
 }

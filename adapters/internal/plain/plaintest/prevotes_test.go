@@ -4,11 +4,15 @@ import (
 	"encoding/json"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/check"
 )
@@ -49,6 +53,7 @@ func (p *poll) log(action string, s *elector, keys object) {
 		o["votedFor"] = s.vote
 	}
 	maps.Copy(o, keys)
+	o["time"] = time.UnixMilli(18e11 + int64(p.text.Len())).UTC()
 	if err := json.NewEncoder(&p.text).Encode(o); err != nil {
 		panic(err)
 	}
@@ -142,6 +147,24 @@ func TestElectionsWithPreVotes(t *testing.T) {
 				got, detail := outcome(judge(t, text, o))
 				require.Equal(t, !isFaulty, got == "conforms", "seed %d, whole run %t: %s %s\n%s", seed, o.WholeRun, got, detail, text)
 			}
+		}
+	}
+}
+
+// TestPreVotesInSeveralFiles: the merge must not hold back a vote until the next line of its candidate.
+func TestPreVotesInSeveralFiles(t *testing.T) {
+	for seed := range uint64(32) {
+		for _, isFaulty := range []bool{false, true} {
+			directory, files := t.TempDir(), map[string][]byte{}
+			for line := range strings.Lines(drawPoll(2*seed, isFaulty).text.String()) {
+				path := filepath.Join(directory, gjson.Get(line, "server").Str+".log")
+				files[path] = append(files[path], line...)
+			}
+			for path, text := range files {
+				require.NoError(t, os.WriteFile(path, text, 0o600))
+			}
+			got, detail := outcome(checkRun(t, directory, wholeRun))
+			require.Equal(t, !isFaulty, got == "conforms", "seed %d: %s %s", seed, got, detail)
 		}
 	}
 }

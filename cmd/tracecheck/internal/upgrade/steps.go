@@ -136,6 +136,9 @@ var Steps = []freeze.Step{
 	// Each field of a server has an owner, and the machine works out for each line what may be missing.
 	{Type: "spec.server", Do: divideServer},
 	freeze.Drop("spec.Machine", "shows"),
+
+	// A Timeout that shows term 1 may have announced the election of term 2.
+	{Type: "internal/ownlog/plain.cluster", Do: openFirstTimeout},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
