@@ -2,6 +2,7 @@ package plain
 
 import (
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -52,7 +53,8 @@ func (d *decoder) beginTermForMerge() {
 // lines in its old term, which its clock puts later. A vote without the line of its request does need that election.
 func (d *decoder) leavesElectionToOwnFile(s *server) bool {
 	l := d.l
-	sendsAnswer := l.event.Response && !l.event.Receives
-	mayLackRequest := sendsAnswer && s.askedOthers <= s.term
+	mayVote := l.event.Response && !l.event.Receives || d.named(names.Vote) == s
+	showsRequest := l.event.Receives && (d.termIsSure() || l.result == spec.Holds)
+	mayLackRequest := mayVote && !showsRequest && s.askedOthers <= s.term
 	return !d.knowsOrder() && !mayLackRequest && (d.c.hasPreVotes || s.mayPreVote && l.namesAction())
 }
