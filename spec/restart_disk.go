@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file tracks what each server must have on stable storage (Raft Figure 2).
 //
 // A crash may come before a write, so a server can lose any state that nobody has seen. But it must write before it answers, so an
@@ -34,6 +36,9 @@ func (m *Machine) notePersisted(msg *Message) {
 		if votedForItself || !m.mayBeOutsider(sender) { // a candidate that is no voter need not vote for itself
 			m.noteDurableVote(sender, msg.Term, sender.id)
 		}
+	case msg.Type == RequestVoteRequest && conventions.IsOpen(m.Group.Conventions, conventions.SelfVote) && !p.AsksBeforeVoting &&
+		sender.term.is(msg.Term) && sender.vote.is(sender.id):
+		m.noteDurableVote(sender, msg.Term, sender.id) // a line has shown that vote
 	case msg.Type == RequestVoteRequest && p.mayForgetTerm(): // it proves nothing
 		if isInOrder && msg.From != msg.To {
 			m.noteEarlyRequest(sender, msg.Term)

@@ -202,6 +202,7 @@ func (d *decoder) addOwnVote(s *server) {
 // beginElection adds the election that s has announced.
 func (d *decoder) beginElection(s *server, isProven bool) {
 	if s != d.s && d.leavesElectionToOwnFile(s) {
+		d.implyVoteRequest(s)
 		return
 	}
 	isProven = isProven || s.askedOthers == s.term+1 && !d.knowsOrder()

@@ -25,10 +25,8 @@ func (d *decoder) timeout(c spec.State) {
 	}
 	hasOldRole := has(c, spec.HasRole) && c.Role != role && !l.has(names.NewTerm)
 	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && (isOpen || !s.mayCampaignIn(s.term))
-	// In an excerpt, the server may have been in a term that others have reached.
-	mayHaveHadTerm := (!s.hasTerm || c.CurrentTerm == s.term && !keepsTerm) && c.CurrentTerm != 0 && c.CurrentTerm <= d.shared().highestTerm
-	tellsNothing := l.namesAction() && !d.c.WholeRun && !has(c, spec.HasRole) && mayHaveHadTerm
-	if d.use.announces == spec.Unknown && !tellsNothing || isOpen && (keepsTerm || c.CurrentTerm > d.shared().highestTerm) {
+	if d.showsHabitOfTimeout(c, keepsTerm) {
+		d.testOneHabit(c)
 		d.learnAnnouncement(hasOldRole, keepsTerm)
 	}
 	hasOneName := d.timeoutNames() == 1
@@ -71,7 +69,18 @@ func (d *decoder) isTimeoutAction(c spec.State) bool {
 		c.Role != spec.Leader // a lone voter wins at once
 }
 
-// learnAnnouncement decides by its first line whether an event comes before the new term, or repeats another.
+// showsHabitOfTimeout reports whether a line with the state c decides if its event comes before the new term. Usually only the first one does.
+func (d *decoder) showsHabitOfTimeout(c spec.State, keepsTerm bool) bool {
+	s, isNewTerm := d.s, c.CurrentTerm > d.shared().highestTerm
+	if d.use.announces != spec.Unknown {
+		return d.isTimeoutOpen() && (keepsTerm || isNewTerm)
+	}
+	// In an excerpt, the server may already have been in a term that others have reached.
+	mayHaveHadTerm := (!s.hasTerm || c.CurrentTerm == s.term && !keepsTerm) && c.CurrentTerm != 0 && !isNewTerm
+	return !mayHaveHadTerm || has(c, spec.HasRole) || d.c.WholeRun || !d.l.namesAction()
+}
+
+// learnAnnouncement decides whether an event comes before the new term, or repeats another.
 func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 	// Of two names for an election, only one raises the term. A guess without a term is too weak to take that from the other.
 	isWeak := d.l.event.Certainty == names.Likely && !d.l.hasTerm()

@@ -42,11 +42,23 @@ func (d *decoder) confirmFirstTimeout() {
 	leads := l.role == spec.Leader || l.event.Step == names.BecomeLeader || l.event.Step == names.ClientRequest
 	if l.event.IsMessage() && !mayRefusePreVote || leads || l.event.Step == names.UpdateTerm {
 		if d.useOf(title).announces == spec.Holds && d.timeoutNames() == 1 {
-			d.raise("first term", fmt.Sprintf("term 1 has an election, so %s shows the new term; then an earlier one has kept its term, or has no line", title))
+			d.doubtFirstTimeout("term 1 has an election")
 		}
 		d.c.first = firstTimeout{}
 		d.dropAnnouncements()
 	}
+}
+
+// testOneHabit doubts a Timeout with the state c that raises the term itself, although an earlier one was taken for an announcement.
+func (d *decoder) testOneHabit(c spec.State) {
+	raisesTerm := c.CurrentTerm > d.shared().highestTerm && d.c.announcersOf(c.CurrentTerm) == 0
+	if raisesTerm && d.use.announces == spec.Holds && d.isAction() && d.knowsOrder() && !d.c.hasPreVotes {
+		d.doubtFirstTimeout("this line begins a term")
+	}
+}
+
+func (d *decoder) doubtFirstTimeout(sign string) {
+	d.raise("first term", fmt.Sprintf("%s, so %s shows the new term; then an earlier one has kept its term, or has no line", sign, d.c.first.title))
 }
 
 // reopenOwnVote takes back what the first Timeout has said about a candidate's vote, if it turns out to have been no election.

@@ -50,11 +50,18 @@ func (d *decoder) beginTermForMerge() {
 }
 
 // leavesElectionToOwnFile reports whether the line of another server must not begin the election of s. During a pre-vote, s may have further
-// lines in its old term, which its clock puts later. A vote without the line of its request does need that election.
+// lines in its old term, which its clock puts later.
 func (d *decoder) leavesElectionToOwnFile(s *server) bool {
+	return !d.knowsOrder() && (d.c.hasPreVotes || s.mayPreVote && d.l.namesAction())
+}
+
+// implyVoteRequest adds the request of such a candidate, if the current server may vote for it and no line shows the request.
+func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
-	mayVote := l.event.Response && !l.event.Receives || d.named(names.Vote) == s
+	mayVote := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
 	showsRequest := l.event.Receives && (d.termIsSure() || l.result == spec.Holds)
-	mayLackRequest := mayVote && !showsRequest && s.askedOthers <= s.term
-	return !d.knowsOrder() && !mayLackRequest && (d.c.hasPreVotes || s.mayPreVote && l.namesAction())
+	if mayVote && !showsRequest && s.askedOthers <= s.term && !d.isScout {
+		a := d.add(spec.Receive)
+		a.Flags, a.Message = spec.Ahead, spec.Message{Type: spec.RequestVoteRequest, Has: spec.MsgTerm, From: s.id, To: d.s.id, Term: s.term + 1}
+	}
 }
