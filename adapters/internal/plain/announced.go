@@ -68,7 +68,7 @@ func (d *decoder) beginTerm(term uint64) {
 	isCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought && l.role < spec.Candidate && d.c.announcersOf(term) == 1
 	hasFreeName := !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes // to read it, we must know who campaigns
 	for _, s := range d.c.servers {
-		if s.hasAnnounced(term) && (isCause || hasFreeName && !s.mayHaveBegun) {
+		if s.hasAnnounced(term) && !s.mayHaveBegun && (isCause || hasFreeName) {
 			d.beginElection(s, false)
 		}
 	}
@@ -164,14 +164,25 @@ func (d *decoder) followAnnouncer(term uint64) {
 		s.mayPreVote = s.mayPreVote || isTold || !isNext // a message has brought it here
 		d.beginElection(s, false)
 	default:
-		isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
-		if isOwnTerm && term == s.term && !s.mayHaveBegun && l.namesAction() {
-			d.learnPreVotes()
-		}
-		follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
-		mayWait := d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction()
-		s.timedOut = mayWait && !follows && !l.stepsDown() && e.Step.Topic() != names.OfProcess
+		d.staysInTerm(term)
 	}
+}
+
+// staysInTerm reads a line that does not show its server in the term that it has announced.
+func (d *decoder) staysInTerm(term uint64) {
+	l, s, e := d.l, d.s, d.l.event
+	follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
+	isOfProcess := e.Step.Topic() == names.OfProcess
+	isOver := follows || isOfProcess || l.stepsDown()
+	if isOver && s.provenElsewhere == s.term+1 {
+		d.endProvenAnnouncement()
+		return
+	}
+	isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
+	if isOwnTerm && term == s.term && !s.mayHaveBegun && l.namesAction() && !isOfProcess { // a crash may lose the new term
+		d.learnPreVotes()
+	}
+	s.timedOut = !isOver && (d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction())
 }
 
 // proveCampaign notes that s has campaigned in a term.
@@ -203,9 +214,12 @@ func (d *decoder) addOwnVote(s *server) {
 func (d *decoder) beginElection(s *server, isProven bool) {
 	if s != d.s && d.leavesElectionToOwnFile(s) {
 		d.implyVoteRequest(s)
+		if isProven {
+			s.provenElsewhere = s.term + 1
+		}
 		return
 	}
-	isProven = isProven || s.askedOthers == s.term+1 && !d.knowsOrder()
+	isProven = isProven || (s.provenElsewhere == s.term+1 || s.askedOthers == s.term+1 && !d.knowsOrder())
 	if isProven && s.mayHaveBegun {
 		d.useOf(s.stoodBy).announces = spec.Holds
 		d.reopenOwnVote()

@@ -27,6 +27,7 @@ func (d *decoder) timeout(c spec.State) {
 	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && (isOpen || !s.mayCampaignIn(s.term))
 	if d.showsHabitOfTimeout(c, keepsTerm) {
 		d.testOneHabit(c)
+		d.c.first.hasKeptTerm = d.c.first.hasKeptTerm || isOpen && keepsTerm
 		d.learnAnnouncement(hasOldRole, keepsTerm)
 	}
 	hasOneName := d.timeoutNames() == 1
@@ -40,6 +41,7 @@ func (d *decoder) timeout(c spec.State) {
 		d.step(spec.Observe, c)
 		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
 		d.beginTermForMerge()
+		conventions.Settle(&d.c.Recording, d.attempt(s.term))
 		return
 	}
 	if !has(c, spec.HasTerm) && !hasOneName { // the other name may show it

@@ -15,6 +15,7 @@ import (
 type firstTimeout struct {
 	title       string
 	showsEffect bool // a role or an earlier term suggests that it has raised the term
+	hasKeptTerm bool // a later line of that event has not raised the term
 	deniesVote  bool // we have concluded from it that Timeout casts no vote
 }
 
@@ -33,20 +34,37 @@ func (d *decoder) isTimeoutOpen() bool {
 
 // confirmFirstTimeout decides the question, if the line shows an election in term 1.
 func (d *decoder) confirmFirstTimeout() {
-	l := d.l
-	title := d.c.first.title
-	if title == "" || l.pre || d.messageTerm() != 1 {
+	first := d.c.first
+	if first.title == "" || !d.showsElectionInTerm1() {
 		return
 	}
-	mayRefusePreVote := l.event.Response && l.result == spec.Fails
-	leads := l.role == spec.Leader || l.event.Step == names.BecomeLeader || l.event.Step == names.ClientRequest
-	if l.event.IsMessage() && !mayRefusePreVote || leads || l.event.Step == names.UpdateTerm {
-		if d.useOf(title).announces == spec.Holds && d.timeoutNames() == 1 {
-			d.doubtFirstTimeout("term 1 has an election")
-		}
-		d.c.first = firstTimeout{}
-		d.dropAnnouncements()
+	switch u := d.useOf(first.title); {
+	case u.announces != spec.Holds || d.timeoutNames() > 1:
+	case first.hasKeptTerm || d.c.WholeRun:
+		d.doubtFirstTimeout("term 1 has an election")
+	default: // the line of a later Timeout is missing
+		u.announces = spec.Fails
 	}
+	d.c.first = firstTimeout{}
+	d.dropAnnouncements()
+}
+
+// showsElectionInTerm1 reports whether the line shows that a Timeout of term 1 has led to a request or a win in that term.
+func (d *decoder) showsElectionInTerm1() bool {
+	l, e := d.l, d.l.event
+	asker := d.s
+	if k := l.first(names.Candidate, names.Leader, names.From); k != names.NoKey && !e.Response {
+		asker = d.named(k)
+	}
+	switch {
+	case l.pre || d.messageTerm() != 1, !d.c.WholeRun && asker.firstStood != 1: // an excerpt may begin under an earlier leader
+		return false
+	case l.role == spec.Leader, e.Step == names.BecomeLeader, e.Step == names.ClientRequest:
+		return true
+	case e.Step == names.UpdateTerm, e.Receives && l.result == spec.Unknown: // its own term may be from before the message
+		return d.termIsSure()
+	}
+	return e.IsMessage() && !(e.Response && l.result == spec.Fails) // that may refuse a pre-vote
 }
 
 // testOneHabit doubts a Timeout with the state c that raises the term itself, although an earlier one was taken for an announcement.

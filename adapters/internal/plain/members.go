@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"fmt"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -55,7 +57,7 @@ func (d *decoder) leavesElectionToOwnFile(s *server) bool {
 	return !d.knowsOrder() && (d.c.hasPreVotes || s.mayPreVote && d.l.namesAction())
 }
 
-// implyVoteRequest adds the request of such a candidate, if the current server may vote for it and no line shows the request.
+// implyVoteRequest adds the request of a candidate whose election is left to its own file, if the current server may vote for it and no line shows the request.
 func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
 	mayVote := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
@@ -64,4 +66,21 @@ func (d *decoder) implyVoteRequest(s *server) {
 		a := d.add(spec.Receive)
 		a.Flags, a.Message = spec.Ahead, spec.Message{Type: spec.RequestVoteRequest, Has: spec.MsgTerm, From: s.id, To: d.s.id, Term: s.term + 1}
 	}
+}
+
+// endProvenAnnouncement is for a server that gives up an election which another file has shown. With pre-votes, that file may show a later attempt.
+func (d *decoder) endProvenAnnouncement() {
+	s := d.s
+	if !d.c.hasPreVotes || !d.l.hasTerm() {
+		d.beginElection(s, true)
+		d.addFor(s, spec.Observe, spec.Durable, inTerm(s.term)) // its request has arrived
+		return
+	}
+	s.timedOut = false
+	d.raise(d.attempt(s.term), fmt.Sprintf("%s is still in term %d, although another file shows its request of term %d", d.c.NameOf(s.id), s.term, s.term+1))
+}
+
+// attempt names that doubt. A further Timeout in the old term settles it.
+func (d *decoder) attempt(term uint64) string {
+	return fmt.Sprint(d.ownAction("Timeout"), " in term ", term)
 }

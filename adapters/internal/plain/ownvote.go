@@ -54,6 +54,8 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 	switch {
 	case lacksVote && a.Kind == spec.Timeout:
 		d.learnOwnVote(false)
+	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
+		s.campaigned = 0
 	case !d.isOwnVoteOpen():
 	case lacksVote && c.Role == spec.Candidate:
 		d.learnOwnVote(false)
@@ -61,8 +63,6 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(true)
 	case a.Kind == spec.BecomeLeader && c.VotedFor == s.id:
 		d.storeVote(*c)
-	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
-		s.campaigned = 0
 	case lacksVote && s.hasCampaignedIn(s.term):
 		d.doubtOwnVote(s, "has no vote")
 	}

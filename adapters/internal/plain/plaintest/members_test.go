@@ -85,12 +85,44 @@ func TestVoterWithAnEarlyClock(t *testing.T) {
 				files["n1"] += fmt.Sprintf(line, second, "n1", "Timeout", term, "")
 			}
 			files["n1"] += fmt.Sprintf(line, 4, "n1", "BecomeLeader", 2, "")
-			directory := t.TempDir()
-			for server, text := range files {
-				require.NoError(t, os.WriteFile(filepath.Join(directory, server+".log"), []byte(text), 0o600))
-			}
-			got, detail := outcome(checkRun(t, directory, wholeRun))
+			got, detail := outcome(checkRun(t, writeLogs(t, files), wholeRun))
 			assert.Equal(t, grants, got == "conforms", "%v: %s %s", timeouts, got, detail)
 		}
 	}
+}
+
+// TestCandidateLosesItsTerm: only the voter's file shows the election.
+func TestCandidateLosesItsTerm(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":%d%s}` + "\n"
+	const grant = `,"from":"n1","messageTerm":%d,"voteGranted":true`
+	for _, c := range []struct {
+		role, want string
+		terms      []int // of the restart, and of the Timeouts after it
+	}{
+		{"Follower", "conforms", []int{1, 1}},
+		{"Follower", "violation", []int{0, 1}},
+		{"PreCandidate", "inconclusive", []int{0, 1}},
+		{"PreCandidate", "conforms", []int{0, 0, 1}},
+	} {
+		role := fmt.Sprintf(`,"role":%q`, c.role)
+		own := fmt.Sprintf(line, 0, "n1", "Timeout", 0, role) + fmt.Sprintf(line, 2, "n1", "Restart", c.terms[0], "")
+		for _, term := range c.terms[1:] {
+			own += fmt.Sprintf(line, 3, "n1", "Timeout", term, role)
+		}
+		got, detail := outcomeOf(t, writeLogs(t, map[string]string{
+			"n1": own + fmt.Sprintf(line, 5, "n1", "BecomeLeader", 2, ""),
+			"n2": fmt.Sprintf(line, 1, "n2", "HandleRequestVoteRequest", 1, fmt.Sprintf(grant, 1)) +
+				fmt.Sprintf(line, 4, "n2", "HandleRequestVoteRequest", 2, fmt.Sprintf(grant, 2)),
+		}))
+		assert.Equal(t, c.want, got, "%+v: %s", c, detail)
+	}
+}
+
+// writeLogs returns a directory with a file for each server.
+func writeLogs(t *testing.T, logs map[string]string) string {
+	directory := t.TempDir()
+	for server, text := range logs {
+		require.NoError(t, os.WriteFile(filepath.Join(directory, server+".log"), []byte(text), 0o600))
+	}
+	return directory
 }

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -155,15 +153,11 @@ func TestElectionsWithPreVotes(t *testing.T) {
 func TestPreVotesInSeveralFiles(t *testing.T) {
 	for seed := range uint64(32) {
 		for _, isFaulty := range []bool{false, true} {
-			directory, files := t.TempDir(), map[string][]byte{}
+			files := map[string]string{}
 			for line := range strings.Lines(drawPoll(2*seed, isFaulty).text.String()) {
-				path := filepath.Join(directory, gjson.Get(line, "server").Str+".log")
-				files[path] = append(files[path], line...)
+				files[gjson.Get(line, "server").Str] += line
 			}
-			for path, text := range files {
-				require.NoError(t, os.WriteFile(path, text, 0o600))
-			}
-			got, detail := outcome(checkRun(t, directory, wholeRun))
+			got, detail := outcome(checkRun(t, writeLogs(t, files), wholeRun))
 			require.Equal(t, !isFaulty, got == "conforms", "seed %d: %s %s", seed, got, detail)
 		}
 	}
