@@ -1,6 +1,8 @@
 package check
 
 import (
+	"cmp"
+
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -26,11 +28,16 @@ type claims map[spec.Ref]claim
 type claim struct {
 	commit uint64 // the highest index that it calls committed
 	wins   bool
+	led    uint64 // the term of a leader whose request it receives; the receiver may be in a later one
 }
 
 func (c claims) follow(a *spec.Action, _ *spec.Group) {
 	was := c[a.Ref]
-	if now := (claim{max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit), was.wins || a.Kind == spec.BecomeLeader}); now != was {
+	now := claim{max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit), was.wins || a.Kind == spec.BecomeLeader, was.led}
+	if t := a.Message.Type; a.Kind == spec.Receive && (t == spec.AppendEntriesRequest || t == spec.HeartbeatRequest) {
+		now.led = a.Message.Term
+	}
+	if now != was {
 		c[a.Ref] = now
 	}
 }
@@ -40,7 +47,7 @@ func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority)
 	for _, f := range findings {
 		switch {
 		case f.Rule == spec.ElectionQuorum:
-			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsKind: true}
+			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true}
 		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
 			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref].commit}
 		}

@@ -126,3 +126,18 @@ func writeLogs(t *testing.T, logs map[string]string) string {
 	}
 	return directory
 }
+
+// TestLateRequestOfAnUnseenLeader: only the votes of its own term speak against its majority.
+func TestLateRequestOfAnUnseenLeader(t *testing.T) {
+	const log = `{"action":"Timeout","server":"n2","currentTerm":1}
+%s{"action":"Timeout","server":"n2","currentTerm":2}
+{"action":"HandleRequestVoteRequest","server":"n3","currentTerm":2,"from":"n2","messageTerm":2,"voteGranted":true}
+{"action":"BecomeLeader","server":"n2","currentTerm":2}
+{"action":"HandleAppendEntriesRequest","server":"n3","currentTerm":2,"from":"n1","messageTerm":1,"success":false}
+`
+	const vote = `{"action":"HandleRequestVoteRequest","server":"n3","currentTerm":1,"from":"n2","messageTerm":1,"voteGranted":true}` + "\n"
+	for line, want := range map[string]string{"": "conforms", vote: "inconclusive"} {
+		got, detail := outcomeOf(t, writeLogs(t, map[string]string{"all": fmt.Sprintf(log, line)}))
+		assert.Equal(t, want, got, detail)
+	}
+}
