@@ -8,12 +8,23 @@ type Doubt struct {
 	About string // the habit
 	Line  uint64 // a spec.Ref
 	Why   string
+
+	isMoved bool // see [MoveDoubts]
 }
 
 // Raise opens a doubt, unless one about that habit is open already.
 func Raise(r *Recording, d Doubt) {
 	if !slices.ContainsFunc(r.doubts, func(open Doubt) bool { return open.About == d.About }) {
 		r.doubts = append(r.doubts, d)
+	}
+}
+
+// MoveDoubts gives the doubts of the last line its place among the lines of all files. A decoder knows only the place in its own file.
+func MoveDoubts(r *Recording, line uint64) {
+	for i := range r.doubts {
+		if d := &r.doubts[i]; !d.isMoved {
+			d.Line, d.isMoved = line, true
+		}
 	}
 }
 

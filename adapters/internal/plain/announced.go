@@ -85,7 +85,7 @@ func (d *decoder) excuseTerm(a *spec.Action) {
 
 func (c *cluster) announcersOf(term uint64) (n int) {
 	for _, s := range c.servers {
-		if s.hasAnnounced(term) {
+		if s.hasAnnounced(term) || s.interrupted == term && s.term < term {
 			n++
 		}
 	}
@@ -177,6 +177,9 @@ func (d *decoder) staysInTerm(term uint64) {
 	if isOver && s.provenElsewhere == s.term+1 {
 		d.endProvenAnnouncement()
 		return
+	}
+	if isOfProcess && !l.hasTerm() && !s.mayHaveBegun {
+		s.interrupted = s.term + 1
 	}
 	isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
 	if isOwnTerm && term == s.term && !s.mayHaveBegun && l.namesAction() && !isOfProcess { // a crash may lose the new term

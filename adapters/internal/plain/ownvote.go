@@ -96,7 +96,11 @@ func (d *decoder) noteAsker(x exchange) {
 	case sends:
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:
-		x.peer.askedOthers = max(x.peer.askedOthers, d.l.number[names.MessageTerm])
+		term := d.l.number[names.MessageTerm]
+		if term == 0 && x.peer.firstStood == x.peer.term && x.peer.term == d.messageTerm() && !x.peer.timedOut && d.l.namesAction() { // its only election
+			term = x.peer.term
+		}
+		x.peer.askedOthers = max(x.peer.askedOthers, term)
 		d.noteCampaign(x.peer, x.peer.askedOthers)
 	}
 }

@@ -209,7 +209,7 @@ func (d *decoder) doubtState(c spec.State) {
 	s := d.s
 	if s.hasLeft(c) {
 		d.inherit(s)
-		if c.CurrentTerm+1 == s.stood { // that election may have been a pre-vote
+		if c.CurrentTerm+1 == s.stood && s.led != s.stood { // that election may have been a pre-vote
 			d.guess(s.stoodGuesses...)
 		}
 		if step := d.l.event.Step; step != names.Timeout && step != names.BecomeLeader { // a task may log the term in which it began

@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/order"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -118,6 +119,9 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 	*rec, *a = s.rec, s.action
 	rec.Ref = c.refs.next(ingest.SplitRef(s.rec.Ref))
 	a.Ref = rec.Ref
+	if c.last.scout != nil && s.out.Verdict == adapters.Checked && int(a.Group) < len(c.groups.List) {
+		conventions.MoveDoubts(&c.groups.List[a.Group].Recording, uint64(rec.Ref))
+	}
 	if c.last.ordinary && s.out.Verdict == adapters.Checked {
 		c.seeEpoch(c.last, a)
 	}

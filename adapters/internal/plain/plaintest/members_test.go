@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/internal/dev/simulate"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // TestOneFileOrSeveral: the same lines get the same verdict as one file, and as one for each server.
@@ -140,4 +142,15 @@ func TestLateRequestOfAnUnseenLeader(t *testing.T) {
 		got, detail := outcomeOf(t, writeLogs(t, map[string]string{"all": fmt.Sprintf(log, line)}))
 		assert.Equal(t, want, got, detail)
 	}
+}
+
+func TestDoubtNamesItsFile(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":2%s}` + "\n"
+	r := checkRun(t, writeLogs(t, map[string]string{
+		"n1": fmt.Sprintf(line, 0, "n1", "Timeout", "") + fmt.Sprintf(line, 3, "n1", "BecomeLeader", ""),
+		"n2": fmt.Sprintf(line, 1, "n2", "Timeout", "") + fmt.Sprintf(line, 2, "n2", "HandleRequestVoteRequest", `,"from":"n1","voteGranted":true`),
+	}), check.Options{})
+	var text strings.Builder
+	require.NoError(t, report.Summary(&text, r, report.TextOptions{}))
+	assert.Contains(t, text.String(), "n2.log:2: n2 votes for n1")
 }
