@@ -15,7 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 )
 
-// This file draws elections with pre-votes, which package simulate lacks. A Timeout begins the pre-vote, and the election has no line.
+// This file draws elections in which a Timeout begins a pre-vote, and the election itself has no line.
 
 type elector struct {
 	name, role, vote string
