@@ -65,7 +65,8 @@ func (d *decoder) isLateElection(term uint64) bool {
 func (d *decoder) beginTerm(term uint64) {
 	l := d.l
 	isBrought := l.event.IsMessage() && !l.pre && l.has(names.From) && d.messageTerm() == term
-	isCause := d.c.WholeRun && term > d.shared().highestTerm && !isBrought && l.role < spec.Candidate && d.c.announcersOf(term) == 1
+	lacksCause := term > d.shared().highestTerm && !isBrought && l.role < spec.Candidate
+	isCause := d.c.WholeRun && lacksCause && d.c.announcersOf(term) == 1
 	hasFreeName := !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes // to read it, we must know who campaigns
 	for _, s := range d.c.servers {
 		if s.hasAnnounced(term) && !s.mayHaveBegun && (isCause || hasFreeName) {
@@ -78,7 +79,8 @@ func (d *decoder) beginTerm(term uint64) {
 func (d *decoder) excuseTerm(a *spec.Action) {
 	term := a.After.CurrentTerm
 	mayBeEarly := d.l.event.Step == names.UpdateTerm && d.l.has(names.MessageTerm) && !d.knowsOrder()
-	if a.Kind != spec.Timeout && !d.isScout && term > d.shared().highestTerm && (mayBeEarly || d.c.announcersOf(term) > 0) {
+	lacksCause := a.Kind != spec.Timeout && term > d.shared().highestTerm
+	if lacksCause && !d.isScout && (mayBeEarly || d.c.announcersOf(term) > 0) {
 		a.Flags |= spec.Ahead
 	}
 }
@@ -138,11 +140,13 @@ func (d *decoder) named(k names.Key) *server { return d.c.serverOf(d.c.Find(d.re
 // proveOwnCampaign looks for what only a candidate or a leader does, on a line of a term.
 func (d *decoder) proveOwnCampaign(term uint64) {
 	l, s, e := d.l, d.s, d.l.event
-	asks := (e.Sends || e.Request && cmp.Or(d.named(names.To).id, s.id) != s.id) && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
+	sends := e.Sends || e.Request && cmp.Or(d.named(names.To).id, s.id) != s.id
+	asks := sends && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
 	getsVote := e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
 	wins := e.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, s.id) == s.id
+	needsNextTerm := s.backed > s.term || s.role != spec.Candidate // otherwise it may win the term that it is in
 	switch {
-	case wins && !l.hasTerm() && s.timedOut && (s.backed > s.term || s.role != spec.Candidate):
+	case wins && !l.hasTerm() && s.timedOut && needsNextTerm:
 		d.beginElection(s, true)
 	case l.role >= spec.Candidate && !l.stepsDown():
 		d.proveCampaign(s, term)
@@ -182,10 +186,12 @@ func (d *decoder) staysInTerm(term uint64) {
 		s.interrupted = s.term + 1
 	}
 	isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
-	if isOwnTerm && term == s.term && !s.mayHaveBegun && l.namesAction() && !isOfProcess { // a crash may lose the new term
+	keepsTerm := isOwnTerm && term == s.term && !isOfProcess // a crash may lose the new term
+	if keepsTerm && !s.mayHaveBegun && l.namesAction() {
 		d.learnPreVotes()
 	}
-	s.timedOut = !isOver && (d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction())
+	mayStillBegin := d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction()
+	s.timedOut = mayStillBegin && !isOver
 }
 
 // proveCampaign notes that s has campaigned in a term.
@@ -259,7 +265,8 @@ func (d *decoder) learnPreVotes() {
 // If requests have lines, a campaign would have them too. A Timeout in term 1 may have announced nothing.
 func (d *decoder) testVoteAfterTimeout() {
 	s := d.s
-	isExcused := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) || s.mayHaveBegun || s.term == 2 && d.c.first.title != ""
+	mayHaveAnnouncedNothing := s.mayHaveBegun || s.term == 2 && d.c.first.title != ""
+	isExcused := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) || mayHaveAnnouncedNothing
 	if s.unproven == s.term && s.term != 0 && !isExcused && d.mayVoteAtOnce() {
 		d.raise(preVotes, fmt.Sprintf("%s votes for %s in term %d, after a Timeout in the term before; that is legal only if it has not voted for itself, "+
 			"as after a lost pre-vote; log BecomeCandidate with the new term", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
