@@ -15,11 +15,14 @@ type majority struct {
 	term   uint64
 	index  uint64 // that the leader commits; 0 for an election
 
-	isReached     bool // the count has come to that line
-	showsKind     bool // some line shows a vote, or a follower's copy of an entry
-	voters        int
-	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
-	votedForOther spec.Set
+	isReached      bool // the count has come to that line
+	showsCandidate bool // the trace has the leader from before its election
+	showsWin       bool // that line is the leader's own
+	showsTimeouts  bool // elections have lines
+	showsKind      bool // some line shows a vote, or a follower's copy of an entry
+	voters         int
+	early, late    spec.Set // the other servers whose support a line shows before that line, and only from there on
+	votedForOther  spec.Set
 }
 
 // claims has what each line says that needs a majority, since a finding does not say which index or role it is about.
@@ -47,13 +50,13 @@ func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority)
 	for _, f := range findings {
 		switch {
 		case f.Rule == spec.ElectionQuorum:
-			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true}
+			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true, showsWin: c[f.Ref].wins}
 		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
 			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref].commit}
 		}
 	}
 	if f := findings[0]; f.Rule == spec.RoleGraph && c[f.Ref].wins { // the votes of a winner that was no candidate were not counted
-		return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
+		return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsWin: true}
 	}
 	return nil, nil
 }
@@ -65,17 +68,34 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	}
 	m.isReached = m.isReached || a.Ref == m.at
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
-	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
-	votesForOther := a.After.VotedFor != spec.Nil && a.After.VotedFor != m.leader || campaigns && a.Server != m.leader
-	if m.index == 0 && a.After.CurrentTerm == m.term && votesForOther {
-		m.votedForOther.Add(a.Server)
+	if m.index == 0 {
+		m.countRivals(a)
 	}
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
 	case !m.isReached:
 		m.early.Add(s)
+	case m.index == 0 && a.Kind == spec.Receive && !m.showsCandidate && !m.showsWin: // an excerpt begins after the win, and a spare vote arrives
 	default:
 		m.late.Add(s)
+	}
+}
+
+// countRivals looks for the votes that the leader cannot have had.
+func (m *majority) countRivals(a *spec.Action) {
+	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
+	m.showsTimeouts = m.showsTimeouts || campaigns
+	isEarlierTerm := a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm < m.term
+	if a.Server == m.leader && !m.isReached && (campaigns || isEarlierTerm) {
+		m.showsCandidate = true
+	}
+	switch vote := a.After.VotedFor; {
+	case a.After.CurrentTerm != m.term, vote == m.leader:
+	case vote != spec.Nil:
+		m.votedForOther.Add(a.Server)
+		m.votedForOther.Add(vote)
+	case campaigns && a.Server != m.leader && (m.showsCandidate || !m.isReached): // in an excerpt, it may show the term that it leaves
+		m.votedForOther.Add(a.Server)
 	}
 }
 
@@ -112,6 +132,7 @@ const comesLate = "the rest of that majority comes only on later lines"
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
+	hasGaps = hasGaps || m.showsTimeouts && !m.showsCandidate // an excerpt begins under this leader
 	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {

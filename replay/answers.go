@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -55,9 +56,16 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 			return false
 		}
 	}
+	how := "no line shows server %s sending it, and none of its lines is missing"
+	if l.group.Apart && impliesMessages(l.group) && !l.group.Conventions.Holds(conventions.InOrder) {
+		if len(book.highest) == 0 && !l.sends.sent.has(outcome(m, false)) { // the first yes may be in a file with a later clock
+			return false
+		}
+		how = "no line shows server %s sending it before that, by the clocks of the files"
+	}
 	book.forged = cmp.Or(book.forged, a.Ref)
 	l.flaw(sentRule, []spec.Field{spec.FieldAction, spec.FieldPeer, spec.FieldMessageIndex, spec.FieldMessageResult},
-		"server %s received a %s, but no line shows server %s sending it, and none of its lines is missing", l.name(), m.Type, l.group.NameOf(m.From))
+		"server %s received a %s, but "+how, l.name(), m.Type, l.group.NameOf(m.From))
 	a.Flags |= spec.Unplaced                // the answer does not show the sender's current state
 	if l.group.WholeRun && !l.group.Apart { // it must not count towards a majority
 		m.Success = false

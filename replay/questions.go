@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -36,7 +37,7 @@ func (d decisions) aboutEach(topics ...ruletopic.Set) bool {
 // answersQuestion reports whether the trace was enough for one of the four. Rules that the options leave out count too.
 func (s *Summary) answersQuestion(groups []*trial) bool {
 	d := decidedIn(s.allCoverage)
-	ofProtocol := d.showElection(groups) || d.showPartInElection() || d.showReplication()
+	ofProtocol := d.showElection(groups) || d.showPartInElection(groups) || d.showReplication()
 	beyondLog := d.about(ruletopic.Data|ruletopic.Acknowledgements|ruletopic.Reads) || s.Records()
 	ofOwnSpecification := slices.ContainsFunc(groups, (*trial).hasUserSpec) // it asks questions of its own
 	return ofProtocol || beyondLog || ofOwnSpecification
@@ -66,9 +67,10 @@ func majoritySawElection(elections uint64, shown, servers int) bool {
 
 // showPartInElection reports whether a server is shown to have done its part. The log of one server shows no whole
 // election, so no single topic is enough here. Each part needs several together.
-func (d decisions) showPartInElection() bool {
+func (d decisions) showPartInElection(groups []*trial) bool {
 	voted := d.aboutEach(ruletopic.Terms, ruletopic.Grants)
-	campaigned := d.aboutEach(ruletopic.Terms, ruletopic.Campaigns, ruletopic.SingleVote|ruletopic.KeptVotes, ruletopic.Roles)
+	showsVotes := d.about(ruletopic.SingleVote|ruletopic.KeptVotes) || slices.ContainsFunc(groups, (*trial).hasAnswersWithoutOwnVotes)
+	campaigned := showsVotes && d.aboutEach(ruletopic.Terms, ruletopic.Campaigns, ruletopic.Roles)
 	followed := d.aboutEach(ruletopic.Terms, ruletopic.Leaders, ruletopic.Following)
 
 	// A list of leaders and starts shows too little, so a restart counts only if the log, the vote or the role was checked too.
@@ -77,6 +79,12 @@ func (d decisions) showPartInElection() bool {
 
 	tookPart := voted || campaigned || followed
 	return tookPart || restarted
+}
+
+// hasAnswersWithoutOwnVotes reports whether requests for votes were answered while it is open whether a Timeout votes. A split vote then has
+// no vote to check.
+func (t *trial) hasAnswersWithoutOwnVotes() bool {
+	return t.group.Conventions.Holds(conventions.Votes) && conventions.IsOpen(t.group.Conventions, conventions.SelfVote)
 }
 
 // showReplication does not count the end of a log, which a production log shows at each start.

@@ -35,6 +35,8 @@ type kindOfSend struct {
 type receipt struct {
 	spec.Message
 	at spec.Ref
+
+	needsRefusal bool // it is a yes, and counts as unsent only if its sender has logged refusals alone in that term
 }
 
 const numKindsOfSends = 2 * spec.NumMessageTypes
@@ -50,6 +52,17 @@ func kindOf(m *spec.Message) spec.MessageType {
 // envelope returns the fingerprint of the type, the ends and the term of a message.
 func envelope(t spec.MessageType, from, to spec.ID, term uint64) uint64 {
 	return (&spec.Message{Type: t, From: from, To: to, Term: term}).Fingerprint()
+}
+
+// outcome is the [envelope] of an answer, with a result.
+func outcome(m *spec.Message, success bool) uint64 {
+	return (&spec.Message{Type: m.Type, Has: spec.MsgSuccess, From: m.From, To: m.To, Term: m.Term, Success: success, Match: spec.Any}).Fingerprint()
+}
+
+// hasEffect reports whether m grants a vote or acknowledges entries, and cannot answer a snapshot.
+func (l *lines) hasEffect(m *spec.Message) bool {
+	takesEntries := m.Match > 0 && impliesMessages(l.group) && !l.group.Conventions.Holds(conventions.Compaction)
+	return m.Success && (takesEntries || m.Type == spec.RequestVoteResponse)
 }
 
 // followSends notes the send or the receipt of a message.
@@ -71,6 +84,8 @@ func (l *lines) followSends(a *spec.Action) {
 		b.held[m.From] = max(b.held[m.From], m.Match, m.LogIndex+m.Entries)
 		if isRequest {
 			b.add(m.Fingerprint())
+		} else {
+			b.add(outcome(&m, m.Success))
 		}
 		return
 	}
@@ -92,8 +107,14 @@ func (l *lines) followSends(a *spec.Action) {
 	isOwnAnswer := m.Success && m.From == m.To // a server may count itself without any send
 	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording, uint8(m.Type)) && !isOwnAnswer
 	wouldBeKnown := kind.hasLines && !b.sent.forgot
-	if isSure && wouldBeKnown && !b.sent.has(key) && !b.sent.has(broadcast) && !l.mayBeIdleAnswer(&m) {
-		b.await(key, receipt{m, a.Ref})
+	if !isSure || !wouldBeKnown || l.mayBeIdleAnswer(&m) {
+		return
+	}
+	if !b.sent.has(key) && !b.sent.has(broadcast) {
+		b.await(key, receipt{Message: m, at: a.Ref})
+	}
+	if l.hasEffect(&m) && !b.sent.has(outcome(&m, true)) {
+		b.await(outcome(&m, true), receipt{Message: m, at: a.Ref, needsRefusal: true})
 	}
 }
 
@@ -132,7 +153,8 @@ func (l *lines) firstUnsent() (at spec.Ref, why string) {
 	b := &l.sends
 	byLine := func(a, b receipt) int { return cmp.Compare(a.at, b.at) }
 	for _, r := range slices.SortedFunc(maps.Values(b.unsent), byLine) {
-		if b.isWhole && l.writer(r.From).hasLines {
+		mayLackLine := r.needsRefusal && !(l.hasEffect(&r.Message) && b.sent.has(outcome(&r.Message, false)))
+		if b.isWhole && l.writer(r.From).hasLines && !mayLackLine {
 			return r.at, fmt.Sprintf("%s receives a message that no line of %s sends in that form: %s of term %d",
 				l.group.NameOf(r.To), l.group.NameOf(r.From), r.Type, r.Term)
 		}

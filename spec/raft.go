@@ -59,7 +59,9 @@ func (m *Machine) timeout(s *server, after *State) {
 	// state[i] ← Candidate
 	s.role.become(Candidate, m.by)
 	if showsTerm && hasBegun { // that request has had the other effects
-		s.vote.cast(s.id, m.by)
+		if m.Group.Profile.SelfVoteOnTimeout {
+			s.vote.cast(s.id, m.by)
+		}
 		return
 	}
 	// votedFor[i] ← Nil, or i with [Profile.SelfVoteOnTimeout]
@@ -74,6 +76,9 @@ func (m *Machine) requestVote(s *server, msg *Message) {
 	// V09: state[i] = Candidate
 	m.checkRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
 	s.role.infer(Candidate, m.by)
+	if s.vote.is(s.id) { // the arrival of this request will prove that vote durable
+		s.campaigns.askWithOwnVote(msg.Term)
+	}
 
 	// V10: mlastLogIndex = Len(log[i]) ∧ mlastLogTerm = LastTerm(log[i])
 	switch {

@@ -23,6 +23,7 @@ func (m *Machine) notePersisted(msg *Message) {
 	sender := m.server(msg.From)
 	isInOrder := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
 	agrees := msg.Has&MsgSuccess != 0 && msg.Success
+	votedForItself := sender.vote.is(sender.id) && sender.term.is(msg.Term)
 	switch {
 	case msg.Type == AppendEntriesResponse && agrees:
 		if !isInOrder || msg.Has&MsgMatch == 0 || msg.Match == 0 {
@@ -32,12 +33,11 @@ func (m *Machine) notePersisted(msg *Message) {
 	case msg.Type == RequestVoteResponse && agrees:
 		m.noteDurableVote(sender, msg.Term, msg.To)
 	case msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting:
-		votedForItself := sender.term.is(msg.Term) && sender.vote.is(sender.id)
 		if votedForItself || !m.mayBeOutsider(sender) { // a candidate that is no voter need not vote for itself
 			m.noteDurableVote(sender, msg.Term, sender.id)
 		}
 	case msg.Type == RequestVoteRequest && conventions.IsOpen(m.Group.Conventions, conventions.SelfVote) && !p.AsksBeforeVoting &&
-		sender.term.is(msg.Term) && sender.vote.is(sender.id):
+		(votedForItself || sender.campaigns.votedTerm == msg.Term):
 		m.noteDurableVote(sender, msg.Term, sender.id) // a line has shown that vote
 	case msg.Type == RequestVoteRequest && p.mayForgetTerm(): // it proves nothing
 		if isInOrder && msg.From != msg.To {

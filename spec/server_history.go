@@ -41,6 +41,7 @@ func (l *lines) showAnswerAhead()          { l.hasAnsweredAhead = true }
 // campaigns holds the elections that a server has begun, and the logs that it has offered in them.
 type campaigns struct {
 	lastTerm  uint64    // the term of its last Timeout; 0 if no line has shown one
+	votedTerm uint64    // the last term in which it had its own vote when it asked for others
 	lastOffer offered   // the log that a line shows for its last election; term 0 if none does
 	lastKnown Message   // the term and the log of its last election in which that log was known; only with [Group.Implied]
 	votedLogs []offered // by the ID of a voter: the log for which that voter gave its last vote
@@ -50,8 +51,9 @@ type campaigns struct {
 	terms  campaignTerms
 }
 
-func (c *campaigns) begin(term uint64) { c.lastTerm = term }
-func (c *campaigns) forget()           { c.votedLogs, c.lastOffer = nil, offered{} }
+func (c *campaigns) begin(term uint64)          { c.lastTerm = term }
+func (c *campaigns) askWithOwnVote(term uint64) { c.votedTerm = term }
+func (c *campaigns) forget()                    { c.votedLogs, c.lastOffer = nil, offered{} }
 
 // offer takes the log that a line shows for an election. withdrawOffer is for a crash, after which the server may offer another.
 func (c *campaigns) offer(o offered) { c.lastOffer = o }

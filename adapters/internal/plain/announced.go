@@ -43,6 +43,9 @@ func (d *decoder) beginElections() {
 		d.dropAnnouncements()
 		d.proveCampaign(own, term)
 	case d.use.announces != spec.Holds && term <= max(own.term, 1)+1: // the line itself is the election
+		if own.timedOut && own.role == spec.UnknownRole && !own.mayHaveBegun { // see [decoder.doubtTimeoutOfVoter]
+			d.learnPreVotes()
+		}
 		return
 	}
 	d.beginElectionOfPeer(cmp.Or(term, own.term))
@@ -140,19 +143,27 @@ func (d *decoder) named(k names.Key) *server { return d.c.serverOf(d.c.Find(d.re
 // proveOwnCampaign looks for what only a candidate or a leader does, on a line of a term.
 func (d *decoder) proveOwnCampaign(term uint64) {
 	l, s, e := d.l, d.s, d.l.event
-	sends := e.Sends || e.Request && cmp.Or(d.named(names.To).id, s.id) != s.id
-	asks := sends && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
-	getsVote := e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
-	wins := e.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, s.id) == s.id
+	getsVote := e.Step == names.RequestVote && !l.pre && e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
+	wins := d.showsOwnWin()
 	needsNextTerm := s.backed > s.term || s.role != spec.Candidate // otherwise it may win the term that it is in
 	switch {
 	case wins && !l.hasTerm() && s.timedOut && needsNextTerm:
 		d.beginElection(s, true)
 	case l.role >= spec.Candidate && !l.stepsDown():
 		d.proveCampaign(s, term)
-	case wins, e.Step == names.RequestVote && !l.pre && (asks || getsVote):
+	case wins, getsVote, d.asksForVote():
 		d.proveCampaign(s, d.messageTerm())
 	}
+}
+
+func (d *decoder) showsOwnWin() bool {
+	return d.l.event.Step == names.BecomeLeader && cmp.Or(d.named(names.Leader).id, d.s.id) == d.s.id
+}
+
+func (d *decoder) asksForVote() bool {
+	l, e := d.l, d.l.event
+	sends := e.Sends || e.Request && cmp.Or(d.named(names.To).id, d.s.id) != d.s.id
+	return e.Step == names.RequestVote && !l.pre && sends && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
 }
 
 // followAnnouncer decides by a line of a term whether the election that its server has announced begins, is over, or may still come.
@@ -188,10 +199,23 @@ func (d *decoder) staysInTerm(term uint64) {
 	isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
 	keepsTerm := isOwnTerm && term == s.term && !isOfProcess // a crash may lose the new term
 	if keepsTerm && !s.mayHaveBegun && l.namesAction() {
-		d.learnPreVotes()
+		d.explainKeptTerm()
 	}
 	mayStillBegin := d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction()
 	s.timedOut = mayStillBegin && !isOver
+}
+
+// explainKeptTerm takes a line in the term of its server's Timeout for a sign of pre-votes. But a candidate that goes on in that term may as
+// well have failed to raise it.
+func (d *decoder) explainKeptTerm() {
+	s := d.s
+	goesOn := s.retries && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
+	if d.c.hasPreVotes || !goesOn {
+		d.learnPreVotes()
+		return
+	}
+	d.raise(preVotes, fmt.Sprintf(`%s still campaigns in term %d after a Timeout in that term; if that has only begun a pre-vote, add "preVote":true to it`,
+		d.c.NameOf(s.id), s.term))
 }
 
 // proveCampaign notes that s has campaigned in a term.

@@ -17,6 +17,7 @@ import (
 // timeout reads the start of an election. Programs log it before they raise the term, after it, or both.
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
+	d.confirmBegunTerm()
 	role := spec.Candidate
 	isOpen := d.isTimeoutOpen()
 	if !isOpen && d.isTimeoutAction(c) {
@@ -35,8 +36,9 @@ func (d *decoder) timeout(c spec.State) {
 	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate)
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
+	s.retries = keepsTerm && s.hasAskedIn(s.term) && s.stoodBy != "" // its first Timeout may just have a late line
 	s.stoodBy, s.mayPreVote, s.mayHaveBegun = l.title, l.namesAction(), false
-	if hasOldRole || repeatsOther || announces || wasMisread {
+	if hasOldRole || repeatsOther || announces || wasMisread || keepsTerm && d.doubtTimeoutOfVoter(c) {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
 		d.step(spec.Observe, c)
 		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
@@ -57,6 +59,7 @@ func (d *decoder) timeout(c spec.State) {
 		d.guess(s.stoodGuesses...)
 	}
 	d.noteFirstTimeout(c)
+	d.noteBegunTerm(c)
 	setRole(&c, role)
 	d.step(spec.Timeout, c)
 	s.mayHaveBegun = d.c.first.title == l.title && hasOneName
@@ -75,7 +78,7 @@ func (d *decoder) isTimeoutAction(c spec.State) bool {
 func (d *decoder) showsHabitOfTimeout(c spec.State, keepsTerm bool) bool {
 	s, isNewTerm := d.s, c.CurrentTerm > d.shared().highestTerm
 	if d.use.announces != spec.Unknown {
-		return d.isTimeoutOpen() && (keepsTerm || isNewTerm)
+		return d.isTimeoutOpen() && (keepsTerm || isNewTerm) || keepsTerm && d.mayHaveMisreadHabit(c)
 	}
 	// In an excerpt, the server may already have been in a term that others have reached.
 	mayHaveHadTerm := (!s.hasTerm || c.CurrentTerm == s.term && !keepsTerm) && c.CurrentTerm != 0 && !isNewTerm

@@ -154,3 +154,40 @@ func TestDoubtNamesItsFile(t *testing.T) {
 	require.NoError(t, report.Summary(&text, r, report.TextOptions{}))
 	assert.Contains(t, text.String(), "n2.log:2: n2 votes for n1")
 }
+
+// TestExcerptUnderALeader: late votes speak against its majority only if the log has its election.
+func TestExcerptUnderALeader(t *testing.T) {
+	const (
+		election = `{"action":"Timeout","server":"n1","currentTerm":1}
+{"action":"BecomeLeader","server":"n1","currentTerm":1}
+`
+		request = `{"action":"HandleAppendEntries","server":"n2","currentTerm":1,"from":"n1","messageTerm":1,"success":true}
+`
+		receipts = `{"action":"HandleRequestVoteResponse","server":"n1","currentTerm":1,"from":"n2","messageTerm":1,"voteGranted":true}
+{"action":"HandleRequestVoteResponse","server":"n1","currentTerm":1,"from":"n3","messageTerm":1,"voteGranted":true}
+`
+		next = `{"action":"Timeout","server":"n2","currentTerm":2}
+{"action":"HandleRequestVoteRequest","server":"n3","currentTerm":2,"from":"n2","messageTerm":2,"voteGranted":true}
+{"action":"BecomeLeader","server":"n2","currentTerm":2}
+`
+	)
+	for start, want := range map[string]string{"": "conforms", election: "inconclusive"} {
+		got, detail := outcomeOf(t, writeLogs(t, map[string]string{"all": start + request + receipts + next}))
+		assert.Equal(t, want, got, detail)
+	}
+}
+
+// TestFirstVoteArrivesByAnEarlyClock: only a refusal of that very voter speaks against it.
+func TestFirstVoteArrivesByAnEarlyClock(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":1%s}` + "\n"
+	const message = `,"from":%q,"messageTerm":1,"voteGranted":%t`
+	for voter, want := range map[string]string{"n2": "conforms", "n3": "inconclusive"} {
+		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{
+			"n1": fmt.Sprintf(line, 0, "n1", "Timeout", "") + fmt.Sprintf(line, 2, "n1", "HandleRequestVoteResponse", fmt.Sprintf(message, voter, true)) +
+				fmt.Sprintf(line, 4, "n1", "BecomeLeader", ""),
+			"n2": fmt.Sprintf(line, 3, "n2", "HandleRequestVoteRequest", fmt.Sprintf(message, "n1", true)),
+			"n3": fmt.Sprintf(line, 1, "n3", "HandleRequestVoteRequest", fmt.Sprintf(message, "n1", false)),
+		}), wholeRun))
+		assert.Equal(t, want, got, detail)
+	}
+}

@@ -1,0 +1,89 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Outside a whole run, a server may have changed its term or its role without a line. So one line says less about whether its action is
+// written before the step or after it. This file has what such a log still shows.
+
+// noteBegunTerm takes the state of a Timeout that is about to be read as an election.
+func (d *decoder) noteBegunTerm(c spec.State) {
+	u, term := d.use, c.CurrentTerm
+	showsEffect := d.s.hasTerm || c.Role == spec.Candidate || c.VotedFor == d.s.id
+	if u.lastBegun == 0 && !showsEffect {
+		u.unsureTerm = term
+	}
+	u.lastBegun = max(u.lastBegun, term)
+}
+
+// confirmBegunTerm notes that the first Timeout was an election, if its term has had a request.
+func (d *decoder) confirmBegunTerm() {
+	if slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.hasAskedIn(d.use.unsureTerm) }) {
+		d.use.unsureTerm = 0
+	}
+}
+
+// hasAskedIn reports whether the last election of s is of a term, and has had a request.
+func (s *server) hasAskedIn(term uint64) bool {
+	return term != 0 && s.stood == term && max(s.offer.Term, s.askedOthers, s.backed, s.led) == term
+}
+
+// mayHaveMisreadHabit reports whether a Timeout with the state c may keep its term, although earlier ones were read as elections. It may
+// if the first one may have done so too, or if none has begun this term.
+func (d *decoder) mayHaveMisreadHabit(c spec.State) bool {
+	u := d.use
+	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || u.lastBegun < c.CurrentTerm)
+}
+
+func (d *decoder) mayBeginPreVote(c spec.State) bool {
+	return !d.c.WholeRun && d.l.namesAction() && c.Role != spec.Candidate
+}
+
+// doubtTimeoutOfVoter reports whether a Timeout in the term of its server's vote for another is read as a pre-vote, although its event has raised
+// terms. A program may log both under one name. Some line must then show that it has pre-votes.
+func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
+	s := d.s
+	isVoter := s.role == spec.UnknownRole && cmp.Or(s.vote, s.id) != s.id && c.VotedFor != s.id
+	if !isVoter || !d.mayBeginPreVote(c) || !d.isOwnVoteOpen() {
+		return false
+	}
+	if !d.c.hasPreVotes {
+		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
+			d.c.NameOf(s.id), s.term))
+	}
+	return true
+}
+
+// testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.
+func (d *decoder) testShownRole(c spec.State) {
+	l, s, u := d.l, d.s, d.use
+	const fields = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit
+	if d.c.WholeRun || c.Has&fields != fields || !l.namesAction() {
+		return
+	}
+	var before, after spec.Role
+	isAfterStep := u.showsAfter&spec.HasRole != 0
+	switch {
+	case l.event.Resigns:
+		before, after = spec.Leader, spec.Follower
+	case d.showsOwnWin():
+		before, after = spec.Candidate, spec.Leader
+	case l.event.Step == names.Timeout && !l.pre && u.announces != spec.Holds && c.CurrentTerm > s.term:
+		before, after = spec.Follower, spec.Candidate
+		beginsTerm := c.CurrentTerm > d.shared().highestTerm && c.VotedFor == s.id
+		isAfterStep = isAfterStep || beginsTerm && u.lastBegun != 0
+	}
+	switch {
+	case s.role != before:
+	case c.Role == after:
+		u.showsAfter |= spec.HasRole
+	case c.Role == before && isAfterStep:
+		d.raise(l.title, fmt.Sprintf("%s is still %s after its %s, although an earlier line of that action shows the new role", d.c.NameOf(s.id), before, l.title))
+	}
+}
