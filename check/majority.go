@@ -15,14 +15,19 @@ type majority struct {
 	term   uint64
 	index  uint64 // that the leader commits; 0 for an election
 
-	isReached      bool // the count has come to that line
-	showsCandidate bool // the trace has the leader from before its election
-	showsWin       bool // that line is the leader's own
-	showsTimeouts  bool // elections have lines
-	showsKind      bool // some line shows a vote, or a follower's copy of an entry
-	voters         int
-	early, late    spec.Set // the other servers whose support a line shows before that line, and only from there on
-	votedForOther  spec.Set
+	isReached     bool // the count has come to that line
+	showsKind     bool // some line shows a vote, or a follower's copy of an entry
+	voters        int
+	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
+	votedForOther spec.Set
+	mayCampaign   spec.Set // their elections are tentative until they get a vote
+
+	// How the trace begins.
+	first          spec.Ref
+	firstAppended  uint64 // the index of the first entry that any leader appends
+	showsCandidate bool   // it begins before the leader's election
+	showsTimeouts  bool   // elections have lines
+	isImplied      bool   // the line that needs the majority shows more than a win, such as a leader's request
 }
 
 // claims has what each line says that needs a majority, since a finding does not say which index or role it is about.
@@ -50,13 +55,13 @@ func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority)
 	for _, f := range findings {
 		switch {
 		case f.Rule == spec.ElectionQuorum:
-			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true, showsWin: c[f.Ref].wins}
+			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true}
 		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
 			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref].commit}
 		}
 	}
 	if f := findings[0]; f.Rule == spec.RoleGraph && c[f.Ref].wins { // the votes of a winner that was no candidate were not counted
-		return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsWin: true}
+		return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
 	}
 	return nil, nil
 }
@@ -68,14 +73,13 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	}
 	m.isReached = m.isReached || a.Ref == m.at
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
-	if m.index == 0 {
-		m.countRivals(a)
-	}
+	m.followStart(a)
+	m.countRivals(a)
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
 	case !m.isReached:
 		m.early.Add(s)
-	case m.index == 0 && a.Kind == spec.Receive && !m.showsCandidate && !m.showsWin: // an excerpt begins after the win, and a spare vote arrives
+	case m.index == 0 && a.Kind == spec.Receive && !m.showsCandidate && m.isImplied: // an excerpt begins after the win, and a spare vote arrives
 	default:
 		m.late.Add(s)
 	}
@@ -83,20 +87,44 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 
 // countRivals looks for the votes that the leader cannot have had.
 func (m *majority) countRivals(a *spec.Action) {
-	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
-	m.showsTimeouts = m.showsTimeouts || campaigns
-	isEarlierTerm := a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm < m.term
-	if a.Server == m.leader && !m.isReached && (campaigns || isEarlierTerm) {
-		m.showsCandidate = true
-	}
 	switch vote := a.After.VotedFor; {
-	case a.After.CurrentTerm != m.term, vote == m.leader:
+	case m.index != 0, a.After.CurrentTerm != m.term, vote == m.leader:
 	case vote != spec.Nil:
 		m.votedForOther.Add(a.Server)
-		m.votedForOther.Add(vote)
-	case campaigns && a.Server != m.leader && (m.showsCandidate || !m.isReached): // in an excerpt, it may show the term that it leaves
+		if m.mayCampaign.Has(vote) {
+			m.votedForOther.Add(vote)
+		}
+	case a.Kind != spec.Timeout, a.Server == m.leader:
+	case m.isReached && !m.showsCandidate: // in an excerpt, it may show the term that it leaves
+	case a.Flags&spec.Tentative == 0:
 		m.votedForOther.Add(a.Server)
+	default:
+		m.mayCampaign.Add(a.Server)
 	}
+}
+
+// followStart looks for signs that the trace begins before the leader's election, and before its entry.
+func (m *majority) followStart(a *spec.Action) {
+	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
+	isEarlierTerm := a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm < m.term
+	m.first = cmp.Or(m.first, a.Ref)
+	m.showsTimeouts = m.showsTimeouts || campaigns
+	switch {
+	case a.Ref == m.at && (a.Kind != spec.BecomeLeader || a.After.LastTerm == m.term):
+		m.isImplied = true
+	case m.isReached:
+	case a.Kind == spec.ClientRequest && len(a.Entries) > 0:
+		m.firstAppended = cmp.Or(m.firstAppended, a.Entries[0].Index)
+	case a.Kind == spec.BecomeLeader, a.Server == m.leader && (campaigns || isEarlierTerm):
+		m.showsCandidate = true
+	}
+}
+
+// mayPrecedeTrace reports whether the majority may have been reached before the first line, as in an excerpt.
+func (m *majority) mayPrecedeTrace() bool {
+	isFirstElection := m.term == 1 && m.first != m.at && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
+	isInherited := m.index != 0 && m.firstAppended > m.index
+	return isInherited || !m.showsCandidate && !isFirstElection
 }
 
 // isCopy reports whether a step shows how far another server than the leader has copied a log.
@@ -132,7 +160,7 @@ const comesLate = "the rest of that majority comes only on later lines"
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
-	hasGaps = hasGaps || m.showsTimeouts && !m.showsCandidate // an excerpt begins under this leader
+	hasGaps = hasGaps || m.index == 0 && m.isImplied && m.showsTimeouts && m.mayPrecedeTrace()
 	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {

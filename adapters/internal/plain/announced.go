@@ -43,7 +43,7 @@ func (d *decoder) beginElections() {
 		d.dropAnnouncements()
 		d.proveCampaign(own, term)
 	case d.use.announces != spec.Holds && term <= max(own.term, 1)+1: // the line itself is the election
-		if own.timedOut && own.role == spec.UnknownRole && !own.mayHaveBegun { // see [decoder.doubtTimeoutOfVoter]
+		if d.isDoubtedVoter(own) {
 			d.learnPreVotes()
 		}
 		return
@@ -162,7 +162,7 @@ func (d *decoder) showsOwnWin() bool {
 
 func (d *decoder) asksForVote() bool {
 	l, e := d.l, d.l.event
-	sends := e.Sends || e.Request && cmp.Or(d.named(names.To).id, d.s.id) != d.s.id
+	sends := e.Sends || e.Request && !e.Receives && l.has(names.To) && d.named(names.To) != d.s
 	return e.Step == names.RequestVote && !l.pre && sends && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
 }
 
@@ -223,6 +223,9 @@ func (d *decoder) proveCampaign(s *server, term uint64) {
 	switch {
 	case s.hasAnnounced(term):
 		d.beginElection(s, true)
+	case s.term == term && d.isDoubtedVoter(s) && !d.c.hasPreVotes && (s == d.s || d.termIsSure()): // so that Timeout was no pre-vote
+		s.timedOut = false
+		d.addFor(s, spec.Timeout, 0, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: term, Role: spec.Candidate})
 	case s.unproven == term && term != 0:
 		s.unproven, s.campaigned = 0, term
 		if s.term == term && !d.c.Conventions.Denies(conventions.SelfVote) {

@@ -14,10 +14,15 @@ import (
 
 // noteBegunTerm takes the state of a Timeout that is about to be read as an election.
 func (d *decoder) noteBegunTerm(c spec.State) {
-	u, term := d.use, c.CurrentTerm
-	showsEffect := d.s.hasTerm || c.Role == spec.Candidate || c.VotedFor == d.s.id
+	s, u, term := d.s, d.use, c.CurrentTerm
+	showsEffect := s.hasTerm || c.Role == spec.Candidate || c.VotedFor == s.id
 	if u.lastBegun == 0 && !showsEffect {
 		u.unsureTerm = term
+	}
+	followsOwnTimeout := s.stood == s.term && !s.hasAskedIn(s.term) // that may have been the line of its pre-vote
+	isNext := term == u.lastBegun+1 && term > d.shared().highestTerm
+	if s.hasTerm && isNext && !followsOwnTimeout && u.announces == spec.Fails && !d.c.hasPreVotes {
+		u.unsureTerm, d.c.first.showsEffect = 0, d.c.first.title != ""
 	}
 	u.lastBegun = max(u.lastBegun, term)
 }
@@ -38,6 +43,9 @@ func (s *server) hasAskedIn(term uint64) bool {
 // if the first one may have done so too, or if none has begun this term.
 func (d *decoder) mayHaveMisreadHabit(c spec.State) bool {
 	u := d.use
+	if d.s.role == spec.Candidate && u.lastBegun < c.CurrentTerm { // it had that role before
+		forget(&c, spec.HasRole)
+	}
 	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || u.lastBegun < c.CurrentTerm)
 }
 
@@ -60,6 +68,18 @@ func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
 	return true
 }
 
+// isDoubtedVoter reports whether s has had such a Timeout.
+func (d *decoder) isDoubtedVoter(s *server) bool {
+	return s.timedOut && s.role == spec.UnknownRole && s.voted == s.term && !s.mayHaveBegun && d.useOf(s.stoodBy).announces == spec.Fails
+}
+
+// withdrawCampaign is for a server that asks for pre-votes. If it has not asked for votes, its last Timeout may only have begun those.
+func (d *decoder) withdrawCampaign(s *server) {
+	if !d.c.WholeRun && d.messageTerm() == s.campaigned+1 && !s.hasAskedIn(s.campaigned) && s.vote != s.id {
+		s.campaigned = 0
+	}
+}
+
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.
 func (d *decoder) testShownRole(c spec.State) {
 	l, s, u := d.l, d.s, d.use
@@ -74,10 +94,9 @@ func (d *decoder) testShownRole(c spec.State) {
 		before, after = spec.Leader, spec.Follower
 	case d.showsOwnWin():
 		before, after = spec.Candidate, spec.Leader
-	case l.event.Step == names.Timeout && !l.pre && u.announces != spec.Holds && c.CurrentTerm > s.term:
+	case l.event.Step == names.Timeout && !l.pre && u.announces != spec.Holds && c.CurrentTerm > d.shared().highestTerm:
 		before, after = spec.Follower, spec.Candidate
-		beginsTerm := c.CurrentTerm > d.shared().highestTerm && c.VotedFor == s.id
-		isAfterStep = isAfterStep || beginsTerm && u.lastBegun != 0
+		isAfterStep = isAfterStep || c.VotedFor == s.id && u.lastBegun != 0
 	}
 	switch {
 	case s.role != before:

@@ -90,6 +90,10 @@ func (d *decoder) noteAsker(x exchange) {
 	sends, handles := x.asks && !x.answer, !x.asks && !d.l.event.Response
 	namesReceiver, namesSender := sends && d.l.has(names.To), handles && d.l.has(names.From)
 	switch {
+	case x.request == spec.PreVoteRequest && sends:
+		d.withdrawCampaign(d.s)
+	case x.request == spec.PreVoteRequest && handles && x.peer != nil:
+		d.withdrawCampaign(x.peer)
 	case x.request != spec.RequestVoteRequest || x.peer == nil:
 	case x.peer == d.s && (namesReceiver || namesSender && d.isOwnVoteOpen()):
 		d.learnOwnVote(false)
@@ -97,12 +101,17 @@ func (d *decoder) noteAsker(x exchange) {
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:
 		term := d.l.number[names.MessageTerm]
-		if term == 0 && x.peer.firstStood == x.peer.term && x.peer.term == d.messageTerm() && !x.peer.timedOut && d.l.namesAction() { // its only election
+		if term == 0 && d.hasOneElection(x.peer) && x.peer.term == d.messageTerm() && d.l.namesAction() {
 			term = x.peer.term
 		}
 		x.peer.askedOthers = max(x.peer.askedOthers, term)
 		d.noteCampaign(x.peer, x.peer.askedOthers)
 	}
+}
+
+// hasOneElection reports whether s can have asked only in its present term. An excerpt may begin after an earlier election.
+func (d *decoder) hasOneElection(s *server) bool {
+	return s.firstStood == s.term && !s.timedOut && (d.c.WholeRun || s.term <= 2 || s.offer.Term == s.term)
 }
 
 // noteCampaign notes that s has campaigned in a term, while it is open whether that gives it a vote.

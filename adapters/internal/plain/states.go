@@ -243,7 +243,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.excuseTerm(a)
 	}
 	if has(c, spec.HasTerm) {
-		s.term, s.hasTerm, s.stoodBlindly = c.CurrentTerm, true, false
+		s.term, s.hasTerm, s.stoodBlindly, s.interrupted = c.CurrentTerm, true, false, 0
 		d.shared().highestTerm = max(d.shared().highestTerm, s.term)
 	} else if a.Kind == spec.Timeout {
 		s.stoodBlindly = true
