@@ -20,7 +20,7 @@ type majority struct {
 	voters        int
 	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
 	votedForOther spec.Set
-	mayCampaign   spec.Set // their elections are tentative until they get a vote
+	mayCampaign   spec.Set // their elections are tentative until they ask for a vote, or get one
 
 	// How the trace begins.
 	first          spec.Ref
@@ -87,6 +87,9 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 
 // countRivals looks for the votes that the leader cannot have had.
 func (m *majority) countRivals(a *spec.Action) {
+	if msg := &a.Message; msg.Type == spec.RequestVoteRequest && msg.Term == m.term && m.mayCampaign.Has(msg.From) {
+		m.votedForOther.Add(msg.From)
+	}
 	switch vote := a.After.VotedFor; {
 	case m.index != 0, a.After.CurrentTerm != m.term, vote == m.leader:
 	case vote != spec.Nil:

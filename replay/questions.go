@@ -69,7 +69,7 @@ func majoritySawElection(elections uint64, shown, servers int) bool {
 // election, so no single topic is enough here. Each part needs several together.
 func (d decisions) showPartInElection(groups []*trial) bool {
 	voted := d.aboutEach(ruletopic.Terms, ruletopic.Grants)
-	showsVotes := d.about(ruletopic.SingleVote|ruletopic.KeptVotes) || slices.ContainsFunc(groups, (*trial).hasAnswersWithoutOwnVotes)
+	showsVotes := d.about(ruletopic.SingleVote|ruletopic.KeptVotes) || slices.ContainsFunc(groups, (*trial).hasMessagesWithoutOwnVotes)
 	campaigned := showsVotes && d.aboutEach(ruletopic.Terms, ruletopic.Campaigns, ruletopic.Roles)
 	followed := d.aboutEach(ruletopic.Terms, ruletopic.Leaders, ruletopic.Following)
 
@@ -81,10 +81,10 @@ func (d decisions) showPartInElection(groups []*trial) bool {
 	return tookPart || restarted
 }
 
-// hasAnswersWithoutOwnVotes reports whether requests for votes were answered while it is open whether a Timeout votes. A split vote then has
-// no vote to check.
-func (t *trial) hasAnswersWithoutOwnVotes() bool {
-	return t.group.Conventions.Holds(conventions.Votes) && conventions.IsOpen(t.group.Conventions, conventions.SelfVote)
+// hasMessagesWithoutOwnVotes reports whether messages have arrived while it is open whether a Timeout votes. A split vote then has no vote to check.
+func (t *trial) hasMessagesWithoutOwnVotes() bool {
+	receipts := t.lines.tallies[sentRule]
+	return receipts.Verified+receipts.Assumed > 0 && conventions.IsOpen(t.group.Conventions, conventions.SelfVote)
 }
 
 // showReplication does not count the end of a log, which a production log shows at each start.

@@ -223,7 +223,7 @@ func (d *decoder) proveCampaign(s *server, term uint64) {
 	switch {
 	case s.hasAnnounced(term):
 		d.beginElection(s, true)
-	case s.term == term && d.isDoubtedVoter(s) && !d.c.hasPreVotes && (s == d.s || d.termIsSure()): // so that Timeout was no pre-vote
+	case s.term == term && d.isDoubtedVoter(s) && (s == d.s || d.termIsSure() || d.l.result == spec.Holds): // so that Timeout was no pre-vote
 		s.timedOut = false
 		d.addFor(s, spec.Timeout, 0, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: term, Role: spec.Candidate})
 	case s.unproven == term && term != 0:

@@ -17,7 +17,7 @@ import (
 // timeout reads the start of an election. Programs log it before they raise the term, after it, or both.
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
-	d.confirmBegunTerm()
+	d.confirmBegunTerm(d.use)
 	role := spec.Candidate
 	isOpen := d.isTimeoutOpen()
 	if !isOpen && d.isTimeoutAction(c) {
@@ -26,7 +26,9 @@ func (d *decoder) timeout(c spec.State) {
 	}
 	hasOldRole := has(c, spec.HasRole) && c.Role != role && !l.has(names.NewTerm)
 	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && (isOpen || !s.mayCampaignIn(s.term))
-	if d.showsHabitOfTimeout(c, keepsTerm) {
+	wasCandidate := d.wasCandidate(c)
+	keepsTerm = keepsTerm || wasCandidate
+	if wasCandidate || d.showsHabitOfTimeout(c, keepsTerm) {
 		d.testOneHabit(c)
 		d.c.first.hasKeptTerm = d.c.first.hasKeptTerm || isOpen && keepsTerm
 		d.learnAnnouncement(hasOldRole, keepsTerm)

@@ -16,8 +16,11 @@ import (
 func (d *decoder) noteBegunTerm(c spec.State) {
 	s, u, term := d.s, d.use, c.CurrentTerm
 	showsEffect := s.hasTerm || c.Role == spec.Candidate || c.VotedFor == s.id
-	if u.lastBegun == 0 && !showsEffect {
-		u.unsureTerm = term
+	if !showsEffect {
+		s.unsureTerm = term
+	}
+	if u.lastBegun == 0 {
+		u.unsureTerm = s.unsureTerm
 	}
 	followsOwnTimeout := s.stood == s.term && !s.hasAskedIn(s.term) // that may have been the line of its pre-vote
 	isNext := term == u.lastBegun+1 && term > d.shared().highestTerm
@@ -27,10 +30,10 @@ func (d *decoder) noteBegunTerm(c spec.State) {
 	u.lastBegun = max(u.lastBegun, term)
 }
 
-// confirmBegunTerm notes that the first Timeout was an election, if its term has had a request.
-func (d *decoder) confirmBegunTerm() {
-	if slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.hasAskedIn(d.use.unsureTerm) }) {
-		d.use.unsureTerm = 0
+// confirmBegunTerm notes that the first Timeout of an event was an election, if its term has had a request.
+func (d *decoder) confirmBegunTerm(u *use) {
+	if slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.hasAskedIn(u.unsureTerm) }) {
+		u.unsureTerm = 0
 	}
 }
 
@@ -57,7 +60,8 @@ func (d *decoder) mayBeginPreVote(c spec.State) bool {
 // terms. A program may log both under one name. Some line must then show that it has pre-votes.
 func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
 	s := d.s
-	isVoter := s.role == spec.UnknownRole && cmp.Or(s.vote, s.id) != s.id && c.VotedFor != s.id
+	mayHaveBegunOne := s.role == spec.UnknownRole || s.role == spec.Follower && d.c.hasPreVotes
+	isVoter := mayHaveBegunOne && cmp.Or(s.vote, s.id) != s.id && c.VotedFor != s.id
 	if !isVoter || !d.mayBeginPreVote(c) || !d.isOwnVoteOpen() {
 		return false
 	}
@@ -70,14 +74,24 @@ func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
 
 // isDoubtedVoter reports whether s has had such a Timeout.
 func (d *decoder) isDoubtedVoter(s *server) bool {
-	return s.timedOut && s.role == spec.UnknownRole && s.voted == s.term && !s.mayHaveBegun && d.useOf(s.stoodBy).announces == spec.Fails
+	return s.timedOut && s.role <= spec.Follower && s.voted == s.term && s.stood < s.term && !s.mayHaveBegun && d.useOf(s.stoodBy).announces == spec.Fails
 }
 
-// withdrawCampaign is for a server that asks for pre-votes. If it has not asked for votes, its last Timeout may only have begun those.
-func (d *decoder) withdrawCampaign(s *server) {
-	if !d.c.WholeRun && d.messageTerm() == s.campaigned+1 && !s.hasAskedIn(s.campaigned) && s.vote != s.id {
-		s.campaigned = 0
+// mayNotHaveCampaigned reports whether only a Timeout on its first line says that s has campaigned in a term, and that may have kept the term.
+func (d *decoder) mayNotHaveCampaigned(s *server, term uint64) bool {
+	if d.c.WholeRun || s.unsureTerm != term || s.hasAskedIn(term) {
+		return false
 	}
+	u := d.useOf(s.stoodBy)
+	d.confirmBegunTerm(u)
+	return u.announces != spec.Fails || u.unsureTerm == term && d.c.hasPreVotes
+}
+
+// wasCandidate reports whether the first Timeout of an excerpt, with the state c, is of a term in which others have answered its server.
+func (d *decoder) wasCandidate(c spec.State) bool {
+	s, term := d.s, c.CurrentTerm
+	isFirst := d.use.lastBegun == 0 && d.knowsOrder() && (!s.hasTerm || s.term == term)
+	return isFirst && d.mayBeginPreVote(c) && c.VotedFor != s.id && term != 0 && max(s.askedOthers, s.backed) == term
 }
 
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.

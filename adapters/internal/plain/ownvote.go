@@ -48,6 +48,9 @@ func (d *decoder) mayVoteAtOnce() bool { return d.isOwnVoteOpen() || d.holds(con
 func (d *decoder) followOwnVote(a *spec.Action) {
 	s, c := d.s, &a.After
 	lacksVote := has(*c, spec.HasVote) && c.VotedFor == spec.Nil
+	if d.l.role >= spec.Candidate && d.l.event.Step != names.Timeout && s.term == s.unsureTerm {
+		s.unsureTerm = 0
+	}
 	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 {
 		d.noteCampaign(s, c.CurrentTerm)
 	}
@@ -63,7 +66,7 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(true)
 	case a.Kind == spec.BecomeLeader && c.VotedFor == s.id:
 		d.storeVote(*c)
-	case lacksVote && s.hasCampaignedIn(s.term):
+	case lacksVote && s.hasCampaignedIn(s.term) && !d.mayNotHaveCampaigned(s, s.term):
 		d.doubtOwnVote(s, "has no vote")
 	}
 }
@@ -90,14 +93,13 @@ func (d *decoder) noteAsker(x exchange) {
 	sends, handles := x.asks && !x.answer, !x.asks && !d.l.event.Response
 	namesReceiver, namesSender := sends && d.l.has(names.To), handles && d.l.has(names.From)
 	switch {
-	case x.request == spec.PreVoteRequest && sends:
-		d.withdrawCampaign(d.s)
-	case x.request == spec.PreVoteRequest && handles && x.peer != nil:
-		d.withdrawCampaign(x.peer)
 	case x.request != spec.RequestVoteRequest || x.peer == nil:
 	case x.peer == d.s && (namesReceiver || namesSender && d.isOwnVoteOpen()):
 		d.learnOwnVote(false)
 	case sends:
+		if d.s.unsureTerm == d.messageTerm() {
+			d.s.unsureTerm = 0
+		}
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:
 		term := d.l.number[names.MessageTerm]
@@ -124,7 +126,7 @@ func (d *decoder) noteCampaign(s *server, term uint64) {
 
 // testOwnVote doubts the vote of such a candidate in a term, if it is for a rival.
 func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
-	if d.mayVoteAtOnce() && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id {
+	if d.mayVoteAtOnce() && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id && !d.mayNotHaveCampaigned(s, term) {
 		d.doubtOwnVote(s, "votes for "+d.c.NameOf(vote))
 	}
 }
