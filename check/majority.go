@@ -98,11 +98,10 @@ func (m *majority) countRivals(a *spec.Action) {
 			m.votedForOther.Add(vote)
 		}
 	case a.Kind != spec.Timeout, a.Server == m.leader:
-	case m.isReached && !m.showsCandidate: // in an excerpt, it may show the term that it leaves
-	case a.Flags&spec.Tentative == 0:
-		m.votedForOther.Add(a.Server)
-	default:
+	case a.Flags&spec.Tentative != 0, m.isReached && !m.showsCandidate: // in an excerpt, it may show the term that it leaves
 		m.mayCampaign.Add(a.Server)
+	default:
+		m.votedForOther.Add(a.Server)
 	}
 }
 
@@ -113,7 +112,7 @@ func (m *majority) followStart(a *spec.Action) {
 	m.first = cmp.Or(m.first, a.Ref)
 	m.showsTimeouts = m.showsTimeouts || campaigns
 	switch {
-	case a.Ref == m.at && (a.Kind != spec.BecomeLeader || a.After.LastTerm == m.term):
+	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
 		m.isImplied = true
 	case m.isReached:
 	case a.Kind == spec.ClientRequest && len(a.Entries) > 0:
@@ -163,7 +162,7 @@ const comesLate = "the rest of that majority comes only on later lines"
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
-	hasGaps = hasGaps || m.index == 0 && m.isImplied && m.showsTimeouts && m.mayPrecedeTrace()
+	hasGaps = hasGaps || m.index == 0 && m.isImplied && m.mayPrecedeTrace()
 	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {

@@ -66,8 +66,9 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	book.forged = cmp.Or(book.forged, a.Ref)
 	l.flaw(sentRule, []spec.Field{spec.FieldAction, spec.FieldPeer, spec.FieldMessageIndex, spec.FieldMessageResult},
 		"server %s received a %s, but "+how, l.name(), m.Type, l.group.NameOf(m.From))
-	a.Flags |= spec.Unplaced                // the answer does not show the sender's current state
-	if l.group.WholeRun && !l.group.Apart { // it must not count towards a majority
+	a.Flags |= spec.Unplaced // the answer does not show the sender's current state
+	mayLogOnlyRefusals := len(book.highest) == 0 && !l.knowsSent(m)
+	if l.group.WholeRun && !l.group.Apart && !mayLogOnlyRefusals { // it must not count towards a majority
 		m.Success = false
 	}
 	return true

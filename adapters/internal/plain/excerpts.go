@@ -49,7 +49,8 @@ func (d *decoder) mayHaveMisreadHabit(c spec.State) bool {
 	if d.s.role == spec.Candidate && u.lastBegun < c.CurrentTerm { // it had that role before
 		forget(&c, spec.HasRole)
 	}
-	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || u.lastBegun < c.CurrentTerm)
+	repeatsPreVote := d.c.hasPreVotes && d.s.unsureTerm == c.CurrentTerm && !d.s.hasAskedIn(c.CurrentTerm)
+	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || repeatsPreVote || u.lastBegun < c.CurrentTerm)
 }
 
 func (d *decoder) mayBeginPreVote(c spec.State) bool {

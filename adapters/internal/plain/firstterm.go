@@ -32,9 +32,13 @@ func (d *decoder) isTimeoutOpen() bool {
 	return d.c.first.title == d.l.title && (!d.c.first.showsEffect || d.use.announces == spec.Holds)
 }
 
-// confirmFirstTimeout decides the question, if the line shows an election in term 1.
+// confirmFirstTimeout decides the question, if the line shows an election in term 1, or announces one.
 func (d *decoder) confirmFirstTimeout() {
 	first := d.c.first
+	if first.title == d.l.title && !d.c.WholeRun && d.l.isZero(names.OwnTerm) && d.use.announces == spec.Holds { // no election leads to term 0
+		d.c.first = firstTimeout{}
+		return
+	}
 	if first.title == "" || !d.showsElectionInTerm1() {
 		return
 	}

@@ -67,7 +67,7 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 	case a.Kind == spec.BecomeLeader && c.VotedFor == s.id:
 		d.storeVote(*c)
 	case lacksVote && s.hasCampaignedIn(s.term) && !d.mayNotHaveCampaigned(s, s.term):
-		d.doubtOwnVote(s, "has no vote")
+		d.doubtOwnVote(s, s.term, "has no vote")
 	}
 }
 
@@ -108,6 +108,17 @@ func (d *decoder) noteAsker(x exchange) {
 		}
 		x.peer.askedOthers = max(x.peer.askedOthers, term)
 		d.noteCampaign(x.peer, x.peer.askedOthers)
+		d.testLateRequest(x.peer, term)
+	}
+}
+
+// testLateRequest doubts a request of a term that s has left, if it has voted for a rival in that term.
+func (d *decoder) testLateRequest(s *server, term uint64) {
+	if !d.isOwnVoteOpen() || term == 0 || term >= s.term {
+		return
+	}
+	if vote, ok := d.recall(subject{kind: voteOf, server: s.id, term: term}); ok && spec.ID(vote.value) != s.id {
+		d.doubtOwnVote(s, term, "votes for "+d.c.NameOf(spec.ID(vote.value)))
 	}
 }
 
@@ -127,13 +138,13 @@ func (d *decoder) noteCampaign(s *server, term uint64) {
 // testOwnVote doubts the vote of such a candidate in a term, if it is for a rival.
 func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
 	if d.mayVoteAtOnce() && s.hasCampaignedIn(term) && cmp.Or(vote, s.id) != s.id && !d.mayNotHaveCampaigned(s, term) {
-		d.doubtOwnVote(s, "votes for "+d.c.NameOf(vote))
+		d.doubtOwnVote(s, term, "votes for "+d.c.NameOf(vote))
 	}
 }
 
 func (s *server) hasCampaignedIn(term uint64) bool { return term != 0 && s.campaigned == term }
 
-func (d *decoder) doubtOwnVote(s *server, does string) {
+func (d *decoder) doubtOwnVote(s *server, term uint64, does string) {
 	d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s %s in term %d, in which it has campaigned; that is legal only if Timeout casts no vote, "+
-		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, s.campaigned))
+		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, term))
 }

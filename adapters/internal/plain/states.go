@@ -262,7 +262,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		}
 	}
 	if has(c, spec.HasLastIndex) {
-		s.end = c.LastIndex
+		s.end, s.endTerm = c.LastIndex, c.LastTerm
 	}
 	d.followOwnVote(a)
 	d.confirmEffect(c)
