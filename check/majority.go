@@ -23,11 +23,11 @@ type majority struct {
 	mayCampaign   spec.Set // their elections are tentative until they ask for a vote, or get one
 
 	// How the trace begins.
-	first          spec.Ref
-	firstAppended  uint64 // the index of the first entry that any leader appends
-	showsCandidate bool   // it begins before the leader's election
-	showsTimeouts  bool   // elections have lines
-	isImplied      bool   // the line that needs the majority shows more than a win, such as a leader's request
+	leadersFirst   spec.Ref // its first line
+	firstAppended  uint64   // the index of the first entry that any leader appends
+	showsCandidate bool     // it begins before the leader's election
+	showsTimeouts  bool     // elections have lines
+	isImplied      bool     // the line that needs the majority shows more than a win, such as a leader's request
 }
 
 // claims has what each line says that needs a majority, since a finding does not say which index or role it is about.
@@ -54,6 +54,8 @@ func (c claims) follow(a *spec.Action, _ *spec.Group) {
 func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority) {
 	for _, f := range findings {
 		switch {
+		case f.Rule == spec.ElectionQuorum && c[f.Ref].wins:
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsKind: true}
 		case f.Rule == spec.ElectionQuorum:
 			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true}
 		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
@@ -109,7 +111,9 @@ func (m *majority) countRivals(a *spec.Action) {
 func (m *majority) followStart(a *spec.Action) {
 	campaigns := a.Kind == spec.Timeout && a.Flags&spec.Tentative == 0
 	isEarlierTerm := a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm < m.term
-	m.first = cmp.Or(m.first, a.Ref)
+	if a.Server == m.leader {
+		m.leadersFirst = cmp.Or(m.leadersFirst, a.Ref)
+	}
 	m.showsTimeouts = m.showsTimeouts || campaigns
 	switch {
 	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
@@ -124,7 +128,8 @@ func (m *majority) followStart(a *spec.Action) {
 
 // mayPrecedeTrace reports whether the majority may have been reached before the first line, as in an excerpt.
 func (m *majority) mayPrecedeTrace() bool {
-	isFirstElection := m.term == 1 && m.first != m.at && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
+	hasFewVotes := m.early.Len() > 0 && 2*(1+m.early.Len()) <= m.voters
+	isFirstElection := m.term == 1 && hasFewVotes && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
 	isInherited := m.index != 0 && m.firstAppended > m.index
 	return isInherited || !m.showsCandidate && !isFirstElection
 }
@@ -169,6 +174,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	case m.voters == 0: // only the lines name them, and they may change
 	case m.votedForOther.Len() > 0 && 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
+	case m.index != 0 && m.leadersFirst == m.at: // the commit may be older than the trace
 	case isLate && !(hasGaps && silentSuffice):
 		return comesLate
 	}

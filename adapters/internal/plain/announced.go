@@ -34,6 +34,9 @@ func (d *decoder) beginElections() {
 	if !l.pre { // the term of a pre-vote has not begun
 		term = max(term, l.number[names.Term])
 	}
+	if l.event.Step == names.Timeout && d.isDoubtedVoter(own) { // its pre-vote has ended
+		d.learnPreVotes()
+	}
 	switch {
 	case l.event.Step != names.Timeout || l.pre:
 	case l.title != own.stoodBy && own.timedOut:
@@ -43,9 +46,6 @@ func (d *decoder) beginElections() {
 		d.dropAnnouncements()
 		d.proveCampaign(own, term)
 	case d.use.announces != spec.Holds && term <= max(own.term, 1)+1: // the line itself is the election
-		if d.isDoubtedVoter(own) {
-			d.learnPreVotes()
-		}
 		return
 	}
 	d.beginElectionOfPeer(cmp.Or(term, own.term))

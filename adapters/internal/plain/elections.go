@@ -18,6 +18,7 @@ import (
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
 	d.confirmBegunTerm(d.use)
+	d.doubtFirstElection(c)
 	role := spec.Candidate
 	isOpen := d.isTimeoutOpen()
 	if !isOpen && d.isTimeoutAction(c) {
@@ -38,7 +39,9 @@ func (d *decoder) timeout(c spec.State) {
 	announces := d.use.announces == spec.Holds && (keepsTerm || c.Role != spec.Candidate)
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
-	s.retries = keepsTerm && s.hasAskedIn(s.term) && s.stoodBy != "" // its first Timeout may just have a late line
+	hasAsked := keepsTerm && s.hasAskedIn(s.term)
+	d.use.mayBeLate = d.use.mayBeLate || hasAsked && s.stoodBy == ""
+	s.retries = hasAsked && !d.use.mayBeLate
 	s.stoodBy, s.mayPreVote, s.mayHaveBegun = l.title, l.namesAction(), false
 	if hasOldRole || repeatsOther || announces || wasMisread || keepsTerm && d.doubtTimeoutOfVoter(c) {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes

@@ -66,16 +66,23 @@ func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
 	if !isVoter || !d.mayBeginPreVote(c) || !d.isOwnVoteOpen() {
 		return false
 	}
-	if !d.c.hasPreVotes {
-		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
-			d.c.NameOf(s.id), s.term))
-	}
+	d.doubtKeptTerm()
 	return true
 }
 
-// isDoubtedVoter reports whether s has had such a Timeout.
+func (d *decoder) doubtKeptTerm() {
+	if s := d.s; !d.c.hasPreVotes {
+		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
+			d.c.NameOf(s.id), s.term))
+	}
+}
+
+// isDoubtedVoter reports whether s has had such a Timeout, or one of [decoder.doubtFirstElection].
 func (d *decoder) isDoubtedVoter(s *server) bool {
-	return s.timedOut && s.role <= spec.Follower && s.voted == s.term && s.stood < s.term && !s.mayHaveBegun && d.useOf(s.stoodBy).announces == spec.Fails
+	if !s.timedOut || s.role > spec.Follower || s.stood >= s.term || s.mayHaveBegun {
+		return false
+	}
+	return s.unsureTerm == s.term || s.voted == s.term && d.useOf(s.stoodBy).announces == spec.Fails
 }
 
 // mayNotHaveCampaigned reports whether only a Timeout on its first line says that s has campaigned in a term, and that may have kept the term.
@@ -85,7 +92,8 @@ func (d *decoder) mayNotHaveCampaigned(s *server, term uint64) bool {
 	}
 	u := d.useOf(s.stoodBy)
 	d.confirmBegunTerm(u)
-	return u.announces != spec.Fails || u.unsureTerm == term && d.c.hasPreVotes
+	mayBeOldVote := d.l.event.Step == names.Restart // it may have been cast before the excerpt
+	return u.announces != spec.Fails || u.unsureTerm == term && (d.c.hasPreVotes || mayBeOldVote)
 }
 
 // wasCandidate reports whether the first Timeout of an excerpt, with the state c, is of a term in which others have answered its server.

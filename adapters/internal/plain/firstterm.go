@@ -71,6 +71,17 @@ func (d *decoder) showsElectionInTerm1() bool {
 	return e.IsMessage() && !(e.Response && l.result == spec.Fails) // that may refuse a pre-vote
 }
 
+// doubtFirstElection lets a follower's Timeout with the state c keep term 1. A new cluster may skip the pre-vote of its first election, so
+// that does not show the habit. A pre-vote or the server's next election settles the doubt.
+func (d *decoder) doubtFirstElection(c spec.State) {
+	s, u := d.s, d.use
+	keepsTerm := c.CurrentTerm == 1 && s.term == 1 && s.stood == 0 && c.Role != spec.Candidate && c.VotedFor != s.id
+	if keepsTerm && d.isAction() && d.c.elected && u.lastBegun == 1 && u.announces == spec.Fails && d.timeoutNames() == 1 {
+		u.announces, s.unsureTerm = spec.Holds, 1
+		d.doubtKeptTerm()
+	}
+}
+
 // testOneHabit doubts a Timeout with the state c that raises the term itself, although an earlier one was taken for an announcement.
 func (d *decoder) testOneHabit(c spec.State) {
 	raisesTerm := c.CurrentTerm > d.shared().highestTerm && d.c.announcersOf(c.CurrentTerm) == 0
