@@ -121,7 +121,7 @@ func (m *majority) followStart(a *spec.Action) {
 	case m.isReached:
 	case a.Kind == spec.ClientRequest && len(a.Entries) > 0:
 		m.firstAppended = cmp.Or(m.firstAppended, a.Entries[0].Index)
-	case a.Kind == spec.BecomeLeader, a.Server == m.leader && (campaigns || isEarlierTerm):
+	case a.Kind == spec.BecomeLeader && a.After.CurrentTerm <= m.term, a.Server == m.leader && (campaigns || isEarlierTerm):
 		m.showsCandidate = true
 	}
 }

@@ -248,6 +248,9 @@ func (d *decoder) addOwnVote(s *server) {
 
 // beginElection adds the election that s has announced.
 func (d *decoder) beginElection(s *server, isProven bool) {
+	if isProven && d.isDoubtedVoter(s) { // its pre-vote has succeeded
+		d.learnPreVotes()
+	}
 	if s != d.s && d.leavesElectionToOwnFile(s) {
 		d.implyVoteRequest(s)
 		if isProven {

@@ -40,7 +40,9 @@ func (d *decoder) timeout(c spec.State) {
 	// An earlier line of this event may have seemed to raise the term only because no line had shown the term before it.
 	wasMisread := keepsTerm && !l.isStated()
 	hasAsked := keepsTerm && s.hasAskedIn(s.term)
-	d.use.mayBeLate = d.use.mayBeLate || hasAsked && s.stoodBy == ""
+	if hasAsked && s.stoodBy == "" { // this may be the late line of that election
+		d.use.mayBeLate, d.use.lastBegun = true, max(d.use.lastBegun, s.term)
+	}
 	s.retries = hasAsked && !d.use.mayBeLate
 	s.stoodBy, s.mayPreVote, s.mayHaveBegun = l.title, l.namesAction(), false
 	if hasOldRole || repeatsOther || announces || wasMisread || keepsTerm && d.doubtTimeoutOfVoter(c) {

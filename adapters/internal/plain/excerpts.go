@@ -46,11 +46,13 @@ func (s *server) hasAskedIn(term uint64) bool {
 // if the first one may have done so too, or if none has begun this term.
 func (d *decoder) mayHaveMisreadHabit(c spec.State) bool {
 	u := d.use
-	if d.s.role == spec.Candidate && u.lastBegun < c.CurrentTerm { // it had that role before
+	isLate := d.s.stoodBy == "" && d.s.hasAskedIn(c.CurrentTerm) // no earlier line has announced this election
+	isUnbegun := u.lastBegun < c.CurrentTerm && !isLate
+	if d.s.role == spec.Candidate && isUnbegun { // it had that role before
 		forget(&c, spec.HasRole)
 	}
 	repeatsPreVote := d.c.hasPreVotes && d.s.unsureTerm == c.CurrentTerm && !d.s.hasAskedIn(c.CurrentTerm)
-	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || repeatsPreVote || u.lastBegun < c.CurrentTerm)
+	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || repeatsPreVote || isUnbegun)
 }
 
 func (d *decoder) mayBeginPreVote(c spec.State) bool {
