@@ -47,6 +47,9 @@ func (d *decoder) timeout(c spec.State) {
 	s.stoodBy, s.mayPreVote, s.mayHaveBegun = l.title, l.namesAction(), false
 	if hasOldRole || repeatsOther || announces || wasMisread || keepsTerm && d.doubtTimeoutOfVoter(c) {
 		mayCampaign := !s.leads(max(c.CurrentTerm, s.term)) && !s.observes
+		if s.leads(c.CurrentTerm) && l.namesAction() && d.use.lastBegun != 0 && d.c.first.title == "" { // that event is no mere timer
+			d.raise("timeout of leader", fmt.Sprintf("%s has a %s while it leads term %d", d.c.NameOf(s.id), l.title, s.term))
+		}
 		d.step(spec.Observe, c)
 		s.timedOut = mayCampaign && hasOneName && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
 		d.beginTermForMerge()

@@ -63,8 +63,7 @@ func (d *decoder) mayBeginPreVote(c spec.State) bool {
 // terms. A program may log both under one name. Some line must then show that it has pre-votes.
 func (d *decoder) doubtTimeoutOfVoter(c spec.State) bool {
 	s := d.s
-	mayHaveBegunOne := s.role == spec.UnknownRole || s.role == spec.Follower && d.c.hasPreVotes
-	isVoter := mayHaveBegunOne && cmp.Or(s.vote, s.id) != s.id && c.VotedFor != s.id
+	isVoter := s.role <= spec.Follower && cmp.Or(s.vote, s.id) != s.id && c.VotedFor != s.id
 	if !isVoter || !d.mayBeginPreVote(c) || !d.isOwnVoteOpen() {
 		return false
 	}
