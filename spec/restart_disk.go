@@ -23,7 +23,7 @@ func (m *Machine) notePersisted(msg *Message) {
 	sender := m.server(msg.From)
 	isInOrder := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
 	agrees := msg.Has&MsgSuccess != 0 && msg.Success
-	votedForItself := sender.vote.is(sender.id) && sender.term.is(msg.Term)
+	votedForItself := msg.Type == RequestVoteRequest && sender.vote.is(sender.id) && sender.term.is(msg.Term)
 	switch {
 	case msg.Type == AppendEntriesResponse && agrees:
 		if !isInOrder || msg.Has&MsgMatch == 0 || msg.Match == 0 {

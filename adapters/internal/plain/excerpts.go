@@ -24,7 +24,8 @@ func (d *decoder) noteBegunTerm(c spec.State) {
 	}
 	followsOwnTimeout := s.stood == s.term && !s.hasAskedIn(s.term) // that may have been the line of its pre-vote
 	isNext := term == u.lastBegun+1 && term > d.shared().highestTerm
-	if s.hasTerm && isNext && !followsOwnTimeout && u.announces == spec.Fails && !d.c.hasPreVotes {
+	raisesTerm := s.hasTerm && isNext && !followsOwnTimeout
+	if raisesTerm && u.announces == spec.Fails && !d.c.hasPreVotes {
 		u.unsureTerm, d.c.first.showsEffect = 0, d.c.first.title != ""
 	}
 	u.lastBegun = max(u.lastBegun, term)
@@ -52,7 +53,8 @@ func (d *decoder) mayHaveMisreadHabit(c spec.State) bool {
 		forget(&c, spec.HasRole)
 	}
 	repeatsPreVote := d.c.hasPreVotes && d.s.unsureTerm == c.CurrentTerm && !d.s.hasAskedIn(c.CurrentTerm)
-	return d.mayBeginPreVote(c) && u.lastBegun != 0 && (u.unsureTerm != 0 || repeatsPreVote || isUnbegun)
+	isHabitUnproven := u.unsureTerm != 0 || repeatsPreVote || isUnbegun
+	return d.mayBeginPreVote(c) && u.lastBegun != 0 && isHabitUnproven
 }
 
 func (d *decoder) mayBeginPreVote(c spec.State) bool {
@@ -101,7 +103,8 @@ func (d *decoder) mayNotHaveCampaigned(s *server, term uint64) bool {
 func (d *decoder) wasCandidate(c spec.State) bool {
 	s, term := d.s, c.CurrentTerm
 	isFirst := d.use.lastBegun == 0 && d.knowsOrder() && (!s.hasTerm || s.term == term)
-	return isFirst && d.mayBeginPreVote(c) && c.VotedFor != s.id && term != 0 && max(s.askedOthers, s.backed) == term
+	wasAnswered := term != 0 && max(s.askedOthers, s.backed) == term
+	return isFirst && wasAnswered && d.mayBeginPreVote(c) && c.VotedFor != s.id
 }
 
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.
