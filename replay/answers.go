@@ -59,6 +59,7 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	how := "no line shows server %s sending it, and none of its lines is missing"
 	if l.group.Apart && impliesMessages(l.group) && !l.group.Conventions.Holds(conventions.InOrder) {
 		if len(book.highest) == 0 && !l.sends.sent.has(outcome(m, false)) { // the first yes may be in a file with a later clock
+			l.sends.await(outcome(m, true), receipt{Message: *m, at: a.Ref})
 			return false
 		}
 		how = "no line shows server %s sending it before that, by the clocks of the files"

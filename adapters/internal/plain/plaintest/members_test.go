@@ -177,7 +177,7 @@ func TestExcerptUnderALeader(t *testing.T) {
 	}
 }
 
-// TestFirstVoteArrivesByAnEarlyClock: only a refusal of that very voter speaks against it.
+// TestFirstVoteArrivesByAnEarlyClock: the refusal of another voter does not speak against it.
 func TestFirstVoteArrivesByAnEarlyClock(t *testing.T) {
 	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":1%s}` + "\n"
 	const message = `,"from":%q,"messageTerm":1,"voteGranted":%t`
@@ -190,4 +190,18 @@ func TestFirstVoteArrivesByAnEarlyClock(t *testing.T) {
 		}), wholeRun))
 		assert.Equal(t, want, got, detail)
 	}
+}
+
+// TestFirstVoteIsNeverSent: no clock explains a vote that its voter's file lacks.
+func TestFirstVoteIsNeverSent(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":1%s}` + "\n"
+	r := checkRun(t, writeLogs(t, map[string]string{
+		"n1": fmt.Sprintf(line, 1, "n1", "Timeout", "") +
+			fmt.Sprintf(line, 3, "n1", "HandleRequestVoteResponse", `,"from":"n2","messageTerm":1,"voteGranted":true`) +
+			fmt.Sprintf(line, 4, "n1", "BecomeLeader", ""),
+		"n2": fmt.Sprintf(line, 0, "n2", "Restart", ""),
+		"n3": fmt.Sprintf(line, 2, "n3", "HandleRequestVoteRequest", `,"from":"n1","messageTerm":1,"voteGranted":false`),
+	}), wholeRun)
+	assert.Equal(t, "inconclusive", string(r.Summary.Verdict))
+	assert.Contains(t, r.Summary.Doubt.Why, "no line of n2 sends")
 }
