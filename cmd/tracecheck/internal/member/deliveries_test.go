@@ -391,3 +391,21 @@ func TestMarkedPreVote(t *testing.T) {
 		}
 	}
 }
+
+// TestRestartOfAnotherProducer: its record may be older than the acknowledgement before it. Only the server's own line orders the two.
+func TestRestartOfAnotherProducer(t *testing.T) {
+	const (
+		start = `{"action":"Timeout","server":"n1","currentTerm":1}
+{"action":"HandleRequestVoteRequest","server":"n2","currentTerm":1,"from":"n1","messageTerm":1,"voteGranted":true}
+{"action":"BecomeLeader","server":"n1","currentTerm":1}
+{"action":"ClientRequest","server":"n1","currentTerm":1,"index":1}
+`
+		sends    = `{"action":"SendAppendEntriesResponse","server":"n2","currentTerm":1,"to":"n1","messageTerm":1,"success":true,"matchIndex":1}` + "\n"
+		receives = `{"action":"HandleAppendEntriesResponse","server":"n1","currentTerm":1,"from":"n2","messageTerm":1,"success":true,"matchIndex":1}` + "\n"
+		restarts = `{"action":"Restart","server":"n2","currentTerm":1,"ownLastIndex":0}` + "\n"
+	)
+	assert.Equal(t, "violation [P03@6]", answerOf(byFile(t, []byte(start+receives+restarts))))
+	assert.Equal(t, "conforms []", answerOf(byFile(t, []byte(start+restarts+receives))))
+	assert.Equal(t, "conforms []", answerOf(byGroup(t, [][]byte{[]byte(start + receives + restarts)})))
+	assert.Equal(t, "violation [P03@7]", answerOf(byGroup(t, [][]byte{[]byte(start + sends + receives + restarts)})))
+}
