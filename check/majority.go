@@ -121,7 +121,7 @@ func (m *majority) followStart(a *spec.Action) {
 	case m.isReached:
 	case a.Kind == spec.ClientRequest && len(a.Entries) > 0:
 		m.firstAppended = cmp.Or(m.firstAppended, a.Entries[0].Index)
-	case a.Kind == spec.BecomeLeader && a.After.CurrentTerm <= m.term, a.Server == m.leader && (campaigns || isEarlierTerm):
+	case a.Kind == spec.BecomeLeader && a.After.CurrentTerm <= m.term, a.Server == m.leader && (campaigns && a.After.CurrentTerm <= m.term || isEarlierTerm):
 		m.showsCandidate = true
 	}
 }
@@ -175,6 +175,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	case m.votedForOther.Len() > 0 && 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
 	case m.index != 0 && m.leadersFirst == m.at: // the commit may be older than the trace
+	case m.index == 0 && !m.showsCandidate && 2*(1+m.early.Len()) > m.voters: // their answers may have arrived before the first line
 	case isLate && !(hasGaps && silentSuffice):
 		return comesLate
 	}

@@ -12,6 +12,9 @@ func (m *Machine) reportOldTerm(b *Breach, s *server, term, was uint64) {
 	b.Message = sprintf("server %s became Candidate in term %d; its term was already %d, and an election begins a new term",
 		m.Name(s.id), term, was)
 	b.Allowed = sprintf("becoming Candidate of term %d", was+1)
+	if s.role.shown == PreCandidate {
+		m.because(b, s.role.by, sprintf("keeps term %d", was))
+	}
 	m.finish(b, sprintf("becomes candidate of term %d", term), FieldAction, FieldTerm)
 }
 

@@ -2,7 +2,6 @@ package plain
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -15,26 +14,22 @@ import (
 // The action Timeout may also begin a pre-vote, which may take long, or fail. Its server can then reach the next term without an election.
 // So the step is tentative, and casts no vote, until a line proves the campaign.
 
-// preVotes names the doubt whether an announced election may fail to begin.
-const preVotes = "pre-votes"
-
 // beginElections adds the announced elections that the current line needs.
 func (d *decoder) beginElections() {
 	l, own := d.l, d.s
 	d.confirmFirstTimeout()
-	beginsPreVote := l.event.Step == names.BecomePreCandidate // its term may be the one that it asks about
-	if l.pre || beginsPreVote || l.role == spec.PreCandidate {
-		d.learnPreVotes()
+	d.notePreVote()
+	if l.event.Step == names.BecomePreCandidate { // its term may be the one that it asks about
+		return
 	}
-	isOpen := func(s *server) bool { return s.timedOut || s.unproven != 0 }
-	if beginsPreVote || l.event.Step != names.Timeout && !slices.ContainsFunc(d.c.servers, isOpen) {
+	if l.event.Step != names.Timeout && !slices.ContainsFunc(d.c.servers, (*server).awaitsCampaign) {
 		return
 	}
 	term := max(l.number[names.NewTerm], l.number[names.OwnTerm])
 	if !l.pre { // the term of a pre-vote has not begun
 		term = max(term, l.number[names.Term])
 	}
-	if l.event.Step == names.Timeout && d.isDoubtedVoter(own) { // its pre-vote has ended
+	if l.event.Step == names.Timeout && own.hasKeptAsVoter() { // its pre-vote has ended
 		d.learnPreVotes()
 	}
 	switch {
@@ -72,7 +67,7 @@ func (d *decoder) beginTerm(term uint64) {
 	isCause := d.c.WholeRun && lacksCause && d.c.announcersOf(term) == 1
 	hasFreeName := !l.namesAction() && l.event.Step != names.Timeout && !d.c.hasPreVotes // to read it, we must know who campaigns
 	for _, s := range d.c.servers {
-		if s.hasAnnounced(term) && !s.mayHaveBegun && (isCause || hasFreeName) {
+		if s.hasAnnounced(term) && !s.timeouts.mayHaveBegun && (isCause || hasFreeName) {
 			d.beginElection(s, false)
 		}
 	}
@@ -96,6 +91,9 @@ func (c *cluster) announcersOf(term uint64) (n int) {
 	}
 	return n
 }
+
+// awaitsCampaign reports whether a line that shows s to campaign would add a step.
+func (s *server) awaitsCampaign() bool { return s.timedOut || s.unproven != 0 || s.hasKept(s.term) }
 
 func (s *server) hasAnnounced(term uint64) bool { return s.timedOut && term == s.term+1 }
 
@@ -145,7 +143,8 @@ func (d *decoder) proveOwnCampaign(term uint64) {
 	l, s, e := d.l, d.s, d.l.event
 	getsVote := e.Step == names.RequestVote && !l.pre && e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
 	wins := d.showsOwnWin()
-	needsNextTerm := s.backed > s.term || s.role != spec.Candidate // otherwise it may win the term that it is in
+	isCandidate := s.role == spec.Candidate || s.role == spec.UnknownRole && s.offer.Term == max(s.term, 1)
+	needsNextTerm := s.backed > s.term || !isCandidate // otherwise it may win the term that it is in
 	switch {
 	case wins && !l.hasTerm() && s.timedOut && needsNextTerm:
 		d.beginElection(s, true)
@@ -176,7 +175,7 @@ func (d *decoder) followAnnouncer(term uint64) {
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false
 	case isNext, hasRival && term > s.term:
-		s.mayPreVote = s.mayPreVote || isTold || !isNext // a message has brought it here
+		s.timeouts.mayPreVote = s.timeouts.mayPreVote || isTold || !isNext // a message has brought it here
 		d.beginElection(s, false)
 	default:
 		d.staysInTerm(term)
@@ -193,29 +192,16 @@ func (d *decoder) staysInTerm(term uint64) {
 		d.endProvenAnnouncement()
 		return
 	}
-	if isOfProcess && !l.hasTerm() && !s.mayHaveBegun {
+	if isOfProcess && !l.hasTerm() && !s.timeouts.mayHaveBegun {
 		s.interrupted = s.term + 1
 	}
 	isOwnTerm := l.has(names.OwnTerm) || l.has(names.Term) && (l.has(names.MessageTerm) || e.Step == names.Timeout)
 	keepsTerm := isOwnTerm && term == s.term && !isOfProcess // a crash may lose the new term
-	if keepsTerm && !s.mayHaveBegun && l.namesAction() {
+	if keepsTerm && !s.timeouts.mayHaveBegun && l.namesAction() {
 		d.explainKeptTerm()
 	}
-	mayStillBegin := d.c.hasPreVotes || s.mayHaveBegun || !l.hasTerm() && l.namesAction()
+	mayStillBegin := d.c.hasPreVotes || s.timeouts.mayHaveBegun || !l.hasTerm() && l.namesAction()
 	s.timedOut = mayStillBegin && !isOver
-}
-
-// explainKeptTerm takes a line in the term of its server's Timeout for a sign of pre-votes. But a candidate that goes on in that term may as
-// well have failed to raise it.
-func (d *decoder) explainKeptTerm() {
-	s := d.s
-	goesOn := s.retries && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
-	if d.c.hasPreVotes || !goesOn {
-		d.learnPreVotes()
-		return
-	}
-	d.raise(preVotes, fmt.Sprintf(`%s still campaigns in term %d after a Timeout in that term; if that has only begun a pre-vote, add "preVote":true to it`,
-		d.c.NameOf(s.id), s.term))
 }
 
 // proveCampaign notes that s has campaigned in a term.
@@ -223,8 +209,8 @@ func (d *decoder) proveCampaign(s *server, term uint64) {
 	switch {
 	case s.hasAnnounced(term):
 		d.beginElection(s, true)
-	case s.term == term && d.isDoubtedVoter(s) && (s == d.s || d.termIsSure() || d.l.result == spec.Holds): // so that Timeout was no pre-vote
-		s.timedOut = false
+	case s.hasKept(term) && d.campaignsAfterTimeout(s): // so that Timeout was no pre-vote
+		s.timedOut, s.timeouts.keptTerm = false, 0
 		d.addFor(s, spec.Timeout, 0, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: term, Role: spec.Candidate})
 	case s.unproven == term && term != 0:
 		s.unproven, s.campaigned = 0, term
@@ -248,7 +234,7 @@ func (d *decoder) addOwnVote(s *server) {
 
 // beginElection adds the election that s has announced.
 func (d *decoder) beginElection(s *server, isProven bool) {
-	if isProven && d.isDoubtedVoter(s) { // its pre-vote has succeeded
+	if isProven && s.hasKeptAsVoter() { // its pre-vote has succeeded
 		d.learnPreVotes()
 	}
 	if s != d.s && d.leavesElectionToOwnFile(s) {
@@ -259,12 +245,12 @@ func (d *decoder) beginElection(s *server, isProven bool) {
 		return
 	}
 	isProven = isProven || (s.provenElsewhere == s.term+1 || s.askedOthers == s.term+1 && !d.knowsOrder())
-	if isProven && s.mayHaveBegun {
+	if isProven && s.timeouts.mayHaveBegun {
 		d.useOf(s.stoodBy).announces = spec.Holds
 		d.reopenOwnVote()
 	}
 	var flags spec.ActionFlags
-	if !isProven && (s.mayPreVote || s.mayHaveBegun || d.c.hasPreVotes) {
+	if !isProven && (s.timeouts.mayPreVote || s.timeouts.mayHaveBegun || d.c.hasPreVotes) {
 		s.unproven, flags = s.term+1, spec.Tentative
 	}
 	d.addFor(s, spec.Timeout, flags, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term + 1, Role: spec.Candidate})
@@ -276,29 +262,11 @@ func (d *decoder) addFor(s *server, kind spec.Kind, flags spec.ActionFlags, c sp
 	d.s = s
 	d.inherit(s)
 	a := &spec.Action{Kind: kind}
-	if !d.isScout || s.mayHaveBegun { // the merge places a line by its first step
+	if !d.isScout || s.timeouts.mayHaveBegun { // the merge places a line by its first step
 		a = d.add(kind)
 	}
 	a.Flags = flags
 	d.remember(a, c)
 	d.s, d.guesses = own, guesses
 	return a
-}
-
-// learnPreVotes notes that a server can stay in its term after a Timeout.
-func (d *decoder) learnPreVotes() {
-	d.c.hasPreVotes = true
-	conventions.Settle(&d.c.Recording, preVotes)
-}
-
-// testVoteAfterTimeout doubts a vote of the current server for a rival, if only a pre-vote excuses it and no line has shown one.
-// If requests have lines, a campaign would have them too. A Timeout in term 1 may have announced nothing.
-func (d *decoder) testVoteAfterTimeout() {
-	s := d.s
-	mayHaveAnnouncedNothing := s.mayHaveBegun || s.term == 2 && d.c.first.title != ""
-	isExcused := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) || mayHaveAnnouncedNothing
-	if s.unproven == s.term && s.term != 0 && !isExcused && d.mayVoteAtOnce() {
-		d.raise(preVotes, fmt.Sprintf("%s votes for %s in term %d, after a Timeout in the term before; that is legal only if it has not voted for itself, "+
-			"as after a lost pre-vote; log BecomeCandidate with the new term", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
-	}
 }

@@ -84,7 +84,7 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 func (d *decoder) testCandidacy(c spec.State) {
 	s := d.s
 	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
-	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded && !d.c.logsEarly {
+	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded {
 		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), c.CurrentTerm, s.role))
 	}
 }
@@ -237,6 +237,8 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 		return
 	case c.LastIndex < index && c.LastIndex == d.s.end:
 		d.noteEarlyValues(*c, spec.HasLastIndex)
+	case u.showsStateBefore: // the log changes after the term
+	case d.c.logsEarly && d.c.showsAfter == 0 && c.LastIndex == d.s.end && c.LastTerm == d.s.endTerm: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
 		if c.LastIndex > d.s.end && c.LastIndex >= index {
 			u.showsAfter |= spec.HasLastIndex
@@ -272,3 +274,30 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 
 // isAfterStep reports whether the line says that its values are from after the step.
 func (l *line) isAfterStep() bool { return strings.HasPrefix(l.paths[names.OwnTerm], "after.") }
+
+// testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.
+func (d *decoder) testShownRole(c spec.State) {
+	l, s, u := d.l, d.s, d.use
+	const fields = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit
+	if d.c.WholeRun || c.Has&fields != fields || !l.namesAction() {
+		return
+	}
+	var before, after spec.Role
+	isAfterStep := u.showsAfter&spec.HasRole != 0
+	switch {
+	case l.event.Resigns:
+		before, after = spec.Leader, spec.Follower
+	case d.showsOwnWin():
+		before, after = spec.Candidate, spec.Leader
+	case l.event.Step == names.Timeout && !l.pre && u.announces != spec.Holds && c.CurrentTerm > d.shared().highestTerm:
+		before, after = spec.Follower, spec.Candidate
+		isAfterStep = isAfterStep || c.VotedFor == s.id && u.habit.lastBegun != 0
+	}
+	switch {
+	case s.role != before:
+	case c.Role == after:
+		u.showsAfter |= spec.HasRole
+	case c.Role == before && isAfterStep:
+		d.raise(l.title, fmt.Sprintf("%s is still %s after its %s, although an earlier line of that action shows the new role", d.c.NameOf(s.id), before, l.title))
+	}
+}

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -15,7 +16,6 @@ import (
 type firstTimeout struct {
 	title       string
 	showsEffect bool // a role or an earlier term suggests that it has raised the term
-	hasKeptTerm bool // a later line of that event has not raised the term
 	deniesVote  bool // we have concluded from it that Timeout casts no vote
 }
 
@@ -44,7 +44,7 @@ func (d *decoder) confirmFirstTimeout() {
 	}
 	switch u := d.useOf(first.title); {
 	case u.announces != spec.Holds || d.timeoutNames() > 1:
-	case first.hasKeptTerm || d.c.WholeRun:
+	case d.c.WholeRun, slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.timeouts.keptTerm == 1 }):
 		d.doubtFirstTimeout("term 1 has an election")
 	default: // the line of a later Timeout is missing
 		u.announces = spec.Fails
@@ -69,17 +69,6 @@ func (d *decoder) showsElectionInTerm1() bool {
 		return d.termIsSure()
 	}
 	return e.IsMessage() && !(e.Response && l.result == spec.Fails) // that may refuse a pre-vote
-}
-
-// doubtFirstElection lets a follower's Timeout with the state c keep term 1. A new cluster may skip the pre-vote of its first election, so
-// that does not show the habit. A pre-vote or the server's next election settles the doubt.
-func (d *decoder) doubtFirstElection(c spec.State) {
-	s, u := d.s, d.use
-	keepsTerm := c.CurrentTerm == 1 && s.term == 1 && s.stood == 0 && c.Role != spec.Candidate && c.VotedFor != s.id
-	if keepsTerm && d.isAction() && d.c.elected && u.lastBegun == 1 && u.announces == spec.Fails && d.timeoutNames() == 1 {
-		u.announces, s.unsureTerm = spec.Holds, 1
-		d.doubtKeptTerm()
-	}
 }
 
 // testOneHabit doubts a Timeout with the state c that raises the term itself, although an earlier one was taken for an announcement.

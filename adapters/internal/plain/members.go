@@ -54,7 +54,7 @@ func (d *decoder) beginTermForMerge() {
 // leavesElectionToOwnFile reports whether the line of another server must not begin the election of s. During a pre-vote, s may have further
 // lines in its old term, which its clock puts later.
 func (d *decoder) leavesElectionToOwnFile(s *server) bool {
-	return !d.knowsOrder() && (d.c.hasPreVotes || s.mayPreVote && d.l.namesAction())
+	return !d.knowsOrder() && (d.c.hasPreVotes || s.timeouts.mayPreVote && d.l.namesAction())
 }
 
 // implyVoteRequest adds the request of a candidate whose election is left to its own file, if the current server may vote for it and no line shows the request.

@@ -48,8 +48,8 @@ func (d *decoder) mayVoteAtOnce() bool { return d.isOwnVoteOpen() || d.holds(con
 func (d *decoder) followOwnVote(a *spec.Action) {
 	s, c := d.s, &a.After
 	lacksVote := has(*c, spec.HasVote) && c.VotedFor == spec.Nil
-	if d.l.role >= spec.Candidate && d.l.event.Step != names.Timeout && s.term == s.unsureTerm {
-		s.unsureTerm = 0
+	if d.l.role >= spec.Candidate && d.l.event.Step != names.Timeout && s.term == s.timeouts.unsureTerm {
+		s.timeouts.unsureTerm = 0
 	}
 	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 {
 		d.noteCampaign(s, c.CurrentTerm)
@@ -97,8 +97,8 @@ func (d *decoder) noteAsker(x exchange) {
 	case x.peer == d.s && (namesReceiver || namesSender && d.isOwnVoteOpen()):
 		d.learnOwnVote(false)
 	case sends:
-		if d.s.unsureTerm == d.messageTerm() {
-			d.s.unsureTerm = 0
+		if d.s.timeouts.unsureTerm == d.messageTerm() {
+			d.s.timeouts.unsureTerm = 0
 		}
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:

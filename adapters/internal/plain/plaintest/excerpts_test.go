@@ -2,11 +2,15 @@ package plaintest
 
 import (
 	"fmt"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // TestCompleteExcerpt: a majority from before the first line is not suspected.
@@ -36,5 +40,28 @@ func TestCompleteExcerpt(t *testing.T) {
 		o.Complete = true
 		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{"all": c.log}), o))
 		assert.Equal(t, c.passes, got == "conforms", "%s%s", c.log, detail)
+	}
+}
+
+// TestRealExcerpts reads correct runs of etcd-io/raft 3.6.0, with three servers that lose messages and restart. The loop that drove them
+// wrote the events, with another habit in each file. Each run passes, and no excerpt is accused.
+func TestRealExcerpts(t *testing.T) {
+	paths, err := filepath.Glob("../testdata/etcd-raft/*.gz")
+	require.NoError(t, err)
+	require.NotEmpty(t, paths)
+	for _, path := range paths {
+		src, err := ingest.Open(path, 0)
+		require.NoError(t, err)
+		var lines []string
+		require.NoError(t, check.Each(src, func(line []byte) { lines = append(lines, string(line)+"\n") }))
+
+		got, detail := outcome(judge(t, strings.Join(lines, ""), wholeRun))
+		assert.Equal(t, "conforms", got, "%s: %s", path, detail)
+		for from := range lines {
+			if strings.Contains(lines[from], `"Timeout"`) || !testing.Short() {
+				got, detail = outcome(judge(t, strings.Join(lines[from:], ""), check.Options{}))
+				assert.NotContains(t, got, "violation", "%s from line %d: %s", path, from+1, detail)
+			}
+		}
 	}
 }

@@ -1,0 +1,111 @@
+package plain
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A Timeout that keeps its term, where others have raised theirs, is a fault or begins a pre-vote. This file leaves that to later lines.
+// It was a fault if its server then campaigns in the kept term. Otherwise the trace passes once some line shows that it has pre-votes.
+
+// preVotes names the doubt whether an announced election may fail to begin.
+const preVotes = "pre-votes"
+
+// notePreVote looks for a pre-vote on the current line.
+func (d *decoder) notePreVote() {
+	l := d.l
+	begins := l.event.Step == names.BecomePreCandidate || l.event.Step == names.Timeout && l.pre
+	if begins {
+		d.c.marksPreVotes = true
+	}
+	if begins || l.pre || l.role == spec.PreCandidate {
+		d.learnPreVotes()
+	}
+}
+
+// learnPreVotes notes that a server can stay in its term after a Timeout.
+func (d *decoder) learnPreVotes() {
+	d.c.hasPreVotes = true
+	conventions.Settle(&d.c.Recording, preVotes)
+}
+
+// mayBreakHabit reports whether a Timeout with the state c may begin a pre-vote, although its event raises terms. A program may log both
+// under one name.
+func (d *decoder) mayBreakHabit(c spec.State) bool {
+	s, lastBegun := d.s, d.use.habit.lastBegun
+	switch {
+	case !d.keepsTerm(c), d.use.announces != spec.Fails, !d.l.namesAction():
+		return false
+	case c.Role >= spec.Candidate, s.role == spec.Leader, d.c.marksPreVotes:
+		return false
+	case d.c.hasPreVotes:
+		return true
+	case c.VotedFor == s.id:
+		return false
+	case d.c.WholeRun: // a new cluster may skip the pre-vote of its first election
+		return lastBegun == 1 && s.term == 1 && s.stood == 0 && d.c.elected
+	case s.timeouts.unsureTerm == s.term && s.term < lastBegun && !s.hasAskedIn(s.term): // it lags, and its first line may have kept that term too
+		return true
+	}
+	return s.role <= spec.Follower && cmp.Or(s.vote, c.VotedFor, s.id) != s.id // it has voted for another
+}
+
+// testKeptTerm takes a Timeout that is about to be read as an announcement.
+func (d *decoder) testKeptTerm(t timeoutLine) {
+	s := d.s
+	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails // otherwise it has corrected the habit
+	showsPreVote := d.c.hasPreVotes || t.hasOldRole && !d.c.WholeRun
+	if breaksHabit && !showsPreVote && !d.repeatsOtherEvent(t) {
+		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
+			d.c.NameOf(s.id), t.CurrentTerm))
+	}
+	repeatsElection := t.keepsTerm && s.timeouts.began == t.CurrentTerm && d.l.namesAction()
+	if (breaksHabit || repeatsElection) && d.timeoutNames() == 1 {
+		s.timeouts.keptTerm = t.CurrentTerm
+	}
+}
+
+// hasKept reports whether s is still in a term that its Timeout has kept.
+func (s *server) hasKept(term uint64) bool {
+	return term != 0 && s.term == term && s.timeouts.keptTerm == term
+}
+
+// hasKeptAsVoter reports whether s has also had no election in that term.
+func (s *server) hasKeptAsVoter() bool { return s.hasKept(s.term) && s.stood < s.term }
+
+// campaignsAfterTimeout reports whether a campaign of s, which the line shows, has followed the Timeout that has kept its term.
+func (d *decoder) campaignsAfterTimeout(s *server) bool {
+	if s.hasKeptAsVoter() {
+		return s == d.s || d.termIsSure() || d.l.result == spec.Holds
+	}
+	return s == d.s && (d.showsOwnWin() || d.asksForVote()) // a message that arrives may be of its earlier election
+}
+
+// explainKeptTerm takes a line in the term of its server's Timeout for a sign of pre-votes. But a candidate that goes on in that term may as
+// well have failed to raise it.
+func (d *decoder) explainKeptTerm() {
+	s := d.s
+	goesOn := s.timeouts.retries && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
+	if d.c.hasPreVotes || !goesOn {
+		d.learnPreVotes()
+		return
+	}
+	d.raise(preVotes, fmt.Sprintf(`%s still campaigns in term %d after a Timeout in that term; if that has only begun a pre-vote, add "preVote":true to it`,
+		d.c.NameOf(s.id), s.term))
+}
+
+// testVoteAfterTimeout doubts a vote of the current server for a rival, if only a pre-vote excuses it and no line has shown one.
+// If requests have lines, a campaign would have them too. A Timeout in term 1 may have announced nothing.
+func (d *decoder) testVoteAfterTimeout() {
+	s := d.s
+	mayHaveAnnouncedNothing := s.timeouts.mayHaveBegun || s.term == 2 && d.c.first.title != ""
+	isExcused := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) || mayHaveAnnouncedNothing
+	if s.unproven == s.term && s.term != 0 && !isExcused && d.mayVoteAtOnce() {
+		d.raise(preVotes, fmt.Sprintf("%s votes for %s in term %d, after a Timeout in the term before; that is legal only if it has not voted for itself, "+
+			"as after a lost pre-vote; log BecomeCandidate with the new term", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
+	}
+}
