@@ -164,11 +164,15 @@ func (m *majority) supporter(a *spec.Action) spec.ID {
 // comesLate is the evidence that needs the true order of the servers' lines.
 const comesLate = "the rest of that majority comes only on later lines"
 
+// isLate reports whether later lines complete the majority.
+func (m *majority) isLate() bool {
+	return m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
+}
+
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
 	hasGaps = hasGaps || m.index == 0 && m.isImplied && m.mayPrecedeTrace()
-	isLate := m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
 	case m.voters == 0: // only the lines name them, and they may change
@@ -176,7 +180,7 @@ func (m *majority) evidence(hasGaps bool) string {
 		return "too many of the others have voted for another candidate"
 	case m.index != 0 && m.leadersFirst == m.at: // the commit may be older than the trace
 	case m.index == 0 && !m.showsCandidate && 2*(1+m.early.Len()) > m.voters: // their answers may have arrived before the first line
-	case isLate && !(hasGaps && silentSuffice):
+	case m.isLate() && !(hasGaps && silentSuffice):
 		return comesLate
 	}
 	return ""

@@ -35,6 +35,10 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	if d.followsStep(c) {
 		early = 0
 	}
+	d.s.earlyRole = spec.UnknownRole
+	if early&(spec.HasRole|spec.HasTerm) != 0 && d.l.event.IsMessage() {
+		d.s.earlyRole = c.Role
+	}
 	if early != 0 {
 		d.noteEarlyValues(c, early)
 	}
@@ -73,6 +77,9 @@ func (d *decoder) noteLeftRole(was spec.Role) {
 // A whole state is written at one time, and so is the state of an action that is known to show the role after its step.
 func (d *decoder) takeLeftRole(c *spec.State) {
 	s := d.s
+	if d.l.stepsDown() && c.Role > spec.Follower && c.Role == s.earlyRole { // or the handler has had its line first
+		d.excuse(c, spec.HasRole)
+	}
 	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() == s.term
 	mayBeEarly := c.Has&wholeState != wholeState && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
 	if d.l.event.Receives && repeatsRole && mayBeEarly {
@@ -84,7 +91,8 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 func (d *decoder) testCandidacy(c spec.State) {
 	s := d.s
 	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
-	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded {
+	mayHaveEndedIt := d.c.logsEarly && s.earlyRole != spec.Candidate // its line may follow that of the new role
+	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded && !mayHaveEndedIt {
 		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), c.CurrentTerm, s.role))
 	}
 }
@@ -237,6 +245,8 @@ func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
 		return
 	case c.LastIndex < index && c.LastIndex == d.s.end:
 		d.noteEarlyValues(*c, spec.HasLastIndex)
+	case d.c.WholeRun && d.s.led == 0 && c.LastIndex > max(index, d.s.end, d.s.longest): // no earlier request has brought so much
+		return
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && c.LastIndex == d.s.end && c.LastTerm == d.s.endTerm: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:

@@ -27,6 +27,22 @@ func (d *decoder) notePreVote() {
 	}
 }
 
+// notePreVoteRequest looks for a pre-vote that no Timeout has begun, although its start must lie within the log.
+func (d *decoder) notePreVoteRequest(x exchange) {
+	s, term := x.peer, d.messageTerm()
+	if x.asks {
+		s = d.s
+	}
+	if x.request != spec.PreVoteRequest || d.l.event.Response || s == nil || s.timedOut {
+		return
+	}
+	followsElection := s.timeouts.began+1 == term && max(s.led, s.offer.Term) == s.timeouts.began
+	mayHaveTimeout := s.timeouts.keptTerm != 0 || !x.asks && !d.knowsOrder()
+	if (d.c.WholeRun || followsElection) && !mayHaveTimeout && term > 1 { // a new cluster may begin its first election without a timer
+		d.c.marksPreVotes = true
+	}
+}
+
 // learnPreVotes notes that a server can stay in its term after a Timeout.
 func (d *decoder) learnPreVotes() {
 	d.c.hasPreVotes = true

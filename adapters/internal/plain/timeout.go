@@ -124,8 +124,8 @@ func (d *decoder) announce(t timeoutLine) {
 	s.timeouts.retries, s.timeouts.mayPreVote, s.timeouts.mayHaveBegun = hasAsked && !d.use.habit.mayBeLate, l.namesAction(), false
 
 	mayCampaign := !s.leads(max(t.CurrentTerm, s.term)) && !s.observes
-	isNoMereTimer := l.namesAction() && d.use.habit.lastBegun != 0 && d.c.first.title == ""
-	if s.leads(t.CurrentTerm) && isNoMereTimer {
+	isNoMereTimer := d.use.habit.lastBegun != 0 && d.c.first.title == "" && d.timeoutNames() == 1
+	if s.leads(t.CurrentTerm) && l.namesAction() && isNoMereTimer {
 		d.raise("timeout of leader", fmt.Sprintf("%s has a %s while it leads term %d", d.c.NameOf(s.id), l.title, s.term))
 	}
 	a := d.step(spec.Observe, t.State)

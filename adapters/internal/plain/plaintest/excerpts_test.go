@@ -65,3 +65,19 @@ func TestRealExcerpts(t *testing.T) {
 		}
 	}
 }
+
+// TestCompleteWithALateClock: a vote that only its clock puts after the win is no suspected fault. A refusal is.
+func TestCompleteWithALateClock(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":1%s}` + "\n"
+	const request = `,"from":"n1","messageTerm":1,"voteGranted":`
+	var o check.Options
+	o.Complete = true
+	for _, grants := range []bool{true, false} {
+		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{
+			"n1": fmt.Sprintf(line, 0, "n1", "Timeout", "") + fmt.Sprintf(line, 2, "n1", "BecomeLeader", ""),
+			"n2": fmt.Sprintf(line, 3, "n2", "HandleRequestVoteRequest", fmt.Sprint(request, grants)),
+			"n3": fmt.Sprintf(line, 1, "n3", "HandleRequestVoteRequest", request+"false"),
+		}), o))
+		assert.Equal(t, grants, got == "conforms", detail)
+	}
+}
