@@ -49,10 +49,15 @@ func (m *member) decodeInTurn(s *slot) {
 	if s.out = m.Decode(&s.rec, &s.action); m.Inner != decoder { // the line has shown that another one must read this log
 		m.sendScout()
 	}
-	if s.action.Kind == spec.Receive && !wasReceipt { // nothing has waited for its send
+	s.action.Flags |= place
+	if !wasReceipt { // nothing has waited for a send
 		place |= spec.Unplaced
 	}
-	s.action.Flags |= place
+	for a := &s.action; a != nil; a = a.Then { // an election that the line implies comes before its receipt
+		if a.Kind == spec.Receive {
+			a.Flags |= place
+		}
+	}
 	own := &s.action
 	for own.Then != nil { // the line may first show what another server has done
 		own = own.Then

@@ -205,3 +205,18 @@ func TestFirstVoteIsNeverSent(t *testing.T) {
 	assert.Equal(t, "inconclusive", string(r.Summary.Verdict))
 	assert.Contains(t, r.Summary.Doubt.Why, "no line of n2 sends")
 }
+
+// TestReceiptAfterAnImpliedElection: a vote that arrives by an early clock says nothing about the voter's earlier lines.
+func TestReceiptAfterAnImpliedElection(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":%d%s}` + "\n"
+	const grant = `,"from":%q,"messageTerm":1,"voteGranted":true`
+	for term, want := range []string{"violation", "conforms"} { // after the second restart
+		got, detail := outcomeOf(t, writeLogs(t, map[string]string{
+			"n1": fmt.Sprintf(line, 0, "n1", "Timeout", 0, "") + fmt.Sprintf(line, 1, "n1", "HandleRequestVoteResponse", 1, fmt.Sprintf(grant, "n2")) +
+				fmt.Sprintf(line, 4, "n1", "BecomeLeader", 1, ""),
+			"n2": fmt.Sprintf(line, 2, "n2", "Restart", 0, "") + fmt.Sprintf(line, 3, "n2", "HandleRequestVoteRequest", 1, fmt.Sprintf(grant, "n1")) +
+				fmt.Sprintf(line, 5, "n2", "Restart", term, ""),
+		}))
+		assert.Equal(t, want, got, detail)
+	}
+}
