@@ -293,7 +293,7 @@ func (d *decoder) testShownRole(c spec.State) {
 		return
 	}
 	var before, after spec.Role
-	isAfterStep := u.showsAfter&spec.HasRole != 0
+	was := s.role
 	switch {
 	case l.event.Resigns:
 		before, after = spec.Leader, spec.Follower
@@ -301,13 +301,15 @@ func (d *decoder) testShownRole(c spec.State) {
 		before, after = spec.Candidate, spec.Leader
 	case l.event.Step == names.Timeout && !l.pre && u.announces != spec.Holds && c.CurrentTerm > d.shared().highestTerm:
 		before, after = spec.Follower, spec.Candidate
-		isAfterStep = isAfterStep || c.VotedFor == s.id && u.habit.lastBegun != 0
+		if !s.hasTerm && c.CurrentTerm <= 2 { // the first election of a cluster that starts in term 0 or 1
+			was = spec.Follower
+		}
 	}
 	switch {
-	case s.role != before:
+	case was != before:
 	case c.Role == after:
 		u.showsAfter |= spec.HasRole
-	case c.Role == before && isAfterStep:
+	case c.Role == before && u.showsAfter&spec.HasRole != 0:
 		d.raise(l.title, fmt.Sprintf("%s is still %s after its %s, although an earlier line of that action shows the new role", d.c.NameOf(s.id), before, l.title))
 	}
 }

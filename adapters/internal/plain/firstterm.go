@@ -2,7 +2,6 @@ package plain
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -44,7 +43,7 @@ func (d *decoder) confirmFirstTimeout() {
 	}
 	switch u := d.useOf(first.title); {
 	case u.announces != spec.Holds || d.timeoutNames() > 1:
-	case d.c.WholeRun, slices.ContainsFunc(d.c.servers, func(s *server) bool { return s.timeouts.keptTerm == 1 }):
+	case d.c.WholeRun, d.c.hasKeptTerm():
 		d.doubtFirstTimeout("term 1 has an election")
 	default: // the line of a later Timeout is missing
 		u.announces = spec.Fails

@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -27,18 +28,23 @@ func (d *decoder) notePreVote() {
 	}
 }
 
-// notePreVoteRequest looks for a pre-vote that no Timeout has begun, although its start must lie within the log.
-func (d *decoder) notePreVoteRequest(x exchange) {
-	s, term := x.peer, d.messageTerm()
+// notePreVoteMessage looks for a pre-vote that no Timeout has begun, although its start must lie within the log.
+func (d *decoder) notePreVoteMessage(x exchange) {
+	s := x.peer
 	if x.asks {
 		s = d.s
 	}
-	if x.request != spec.PreVoteRequest || d.l.event.Response || s == nil || s.timedOut {
+	if x.request != spec.PreVoteRequest || s == nil || s.timedOut || s.timeouts.keptTerm != 0 {
 		return
 	}
-	followsElection := s.timeouts.began+1 == term && max(s.led, s.offer.Term) == s.timeouts.began
-	mayHaveTimeout := s.timeouts.keptTerm != 0 || !x.asks && !d.knowsOrder()
-	if (d.c.WholeRun || followsElection) && !mayHaveTimeout && term > 1 { // a new cluster may begin its first election without a timer
+	elected := s.timeouts.began
+	switch {
+	case !x.asks && !d.knowsOrder(): // another clock may put the Timeout later
+	case d.l.event.Response && x.result != spec.Holds: // a refusal has the term of the voter
+	case d.c.WholeRun && d.messageTerm() > 1: // only a new cluster begins an election without a timer
+		d.c.marksPreVotes = true
+	case elected == 0, max(s.led, s.offer.Term) != elected: // that Timeout may itself have begun the pre-vote
+	case x.asks && !x.answer, d.messageTerm() == elected+1: // otherwise it may be from before the election
 		d.c.marksPreVotes = true
 	}
 }
@@ -58,7 +64,7 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 		return false
 	case c.Role >= spec.Candidate, s.role == spec.Leader, d.c.marksPreVotes:
 		return false
-	case d.c.hasPreVotes:
+	case d.c.hasPreVotes && (!d.c.WholeRun || d.c.hasKeptTerm()): // a whole run would have had such a line at each earlier pre-vote
 		return true
 	case c.VotedFor == s.id:
 		return false
@@ -83,6 +89,10 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 	if (breaksHabit || repeatsElection) && d.timeoutNames() == 1 {
 		s.timeouts.keptTerm = t.CurrentTerm
 	}
+}
+
+func (c *cluster) hasKeptTerm() bool {
+	return slices.ContainsFunc(c.servers, func(s *server) bool { return s.timeouts.keptTerm != 0 })
 }
 
 // hasKept reports whether s is still in a term that its Timeout has kept.
