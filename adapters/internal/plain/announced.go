@@ -34,7 +34,9 @@ func (d *decoder) beginElections() {
 	}
 	switch {
 	case l.event.Step != names.Timeout || l.pre:
-	case l.title != own.stoodBy && own.timedOut:
+	case l.hasTerm() && term == own.term && l.title != own.stoodBy && own.timedOut: // both names come before the step
+		return
+	case l.title != own.stoodBy && own.timedOut && d.use.announces != spec.Holds:
 		d.dropAnnouncements()
 	case d.isLateElection(term):
 		d.learnAnnouncement(false, false)
@@ -93,7 +95,9 @@ func (c *cluster) announcersOf(term uint64) (n int) {
 }
 
 // awaitsCampaign reports whether a line that shows s to campaign would add a step.
-func (s *server) awaitsCampaign() bool { return s.timedOut || s.unproven != 0 || s.hasKept(s.term) }
+func (s *server) awaitsCampaign() bool {
+	return s.timedOut || s.unproven != 0 || s.hasKept(s.term) || s.hasTimedOutAsVoter()
+}
 
 func (s *server) hasAnnounced(term uint64) bool { return s.timedOut && term == s.term+1 }
 
@@ -209,8 +213,8 @@ func (d *decoder) proveCampaign(s *server, term uint64) {
 	switch {
 	case s.hasAnnounced(term):
 		d.beginElection(s, true)
-	case s.hasKept(term) && d.campaignsAfterTimeout(s): // so that Timeout was no pre-vote
-		s.timedOut, s.timeouts.keptTerm = false, 0
+	case d.campaignsAfterTimeout(s, term): // so that Timeout was no pre-vote
+		s.timedOut, s.timeouts.keptTerm, s.timeouts.afterVote = false, 0, 0
 		d.addFor(s, spec.Timeout, 0, spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: term, Role: spec.Candidate})
 	case s.unproven == term && term != 0:
 		s.unproven, s.campaigned = 0, term

@@ -47,7 +47,8 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 		d.excuse(&c, c.Has)
 		setRole(&effect, spec.Follower)
 	}
-	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 { // otherwise it is the effect of an earlier step
+	hasEnteredBefore := d.c.logsEarly && c.CurrentTerm > d.s.term && !d.c.WholeRun
+	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 && !hasEnteredBefore { // otherwise it is the effect of an earlier step
 		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
 	}
 	if d.followsUpdate() {

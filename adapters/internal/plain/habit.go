@@ -72,6 +72,16 @@ func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
 	d.reopenOwnVote()
 }
 
+// hasElectionLines reports whether one of several events raises terms, so that no announcement stands for an election.
+func (d *decoder) hasElectionLines() bool {
+	for _, u := range d.uses {
+		if u.announces == spec.Fails {
+			return d.timeoutNames() > 1
+		}
+	}
+	return false
+}
+
 // timeoutNames returns how many events have begun an election.
 func (d *decoder) timeoutNames() (n int) {
 	for _, u := range d.uses {
@@ -88,6 +98,9 @@ func (d *decoder) noteRaisedTerm(c spec.State) {
 	if !s.hasTerm {
 		d.noteUnsureTerm(c)
 		return
+	}
+	if term > d.shared().highestTerm && h.lastBegun != 0 && d.use.surelyRaisesTerm() {
+		s.timeouts.raised = term
 	}
 	followsOwnTimeout := s.stood == s.term && !s.hasAskedIn(s.term) // that may have been the line of its pre-vote
 	beginsNextTerm := term == h.lastBegun+1 && term > d.shared().highestTerm

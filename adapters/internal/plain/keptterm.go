@@ -43,7 +43,7 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	case d.l.event.Response && x.result != spec.Holds: // a refusal has the term of the voter
 	case d.c.WholeRun && d.messageTerm() > 1: // only a new cluster begins an election without a timer
 		d.c.marksPreVotes = true
-	case elected == 0, max(s.led, s.offer.Term) != elected: // that Timeout may itself have begun the pre-vote
+	case elected == 0, max(s.led, s.offer.Term, s.timeouts.raised) != elected: // that Timeout may itself have begun the pre-vote
 	case x.asks && !x.answer, d.messageTerm() == elected+1: // otherwise it may be from before the election
 		d.c.marksPreVotes = true
 	}
@@ -85,6 +85,10 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
 	}
+	isVoter := cmp.Or(s.vote, s.id) != s.id && max(s.stood, s.campaigned) < s.term
+	if t.keepsTerm && isVoter && d.l.namesAction() {
+		s.timeouts.afterVote = s.term
+	}
 	repeatsElection := t.keepsTerm && s.timeouts.began == t.CurrentTerm && d.l.namesAction()
 	if (breaksHabit || repeatsElection) && d.timeoutNames() == 1 {
 		s.timeouts.keptTerm = t.CurrentTerm
@@ -103,13 +107,23 @@ func (s *server) hasKept(term uint64) bool {
 // hasKeptAsVoter reports whether s has also had no election in that term.
 func (s *server) hasKeptAsVoter() bool { return s.hasKept(s.term) && s.stood < s.term }
 
-// campaignsAfterTimeout reports whether a campaign of s, which the line shows, has followed the Timeout that has kept its term.
-func (d *decoder) campaignsAfterTimeout(s *server) bool {
-	if s.hasKeptAsVoter() {
-		return s == d.s || d.termIsSure() || d.l.result == spec.Holds
+// campaignsAfterTimeout reports whether a campaign of s in a term, which the line shows, has followed a Timeout in that term.
+func (d *decoder) campaignsAfterTimeout(s *server, term uint64) bool {
+	acts := s == d.s && (d.showsOwnWin() || d.asksForVote())
+	hasAsked := s != d.s && (d.termIsSure() || d.l.result == spec.Holds)
+	switch {
+	case term != s.term:
+		return false
+	case s.hasKeptAsVoter():
+		return s == d.s || hasAsked
+	case s.hasTimedOutAsVoter():
+		showsWholeTerm := d.c.Complete && s.entered == term // an election before its vote would have had a line
+		return acts || hasAsked && showsWholeTerm
 	}
-	return s == d.s && (d.showsOwnWin() || d.asksForVote()) // a message that arrives may be of its earlier election
+	return s.hasKept(term) && acts // a message that arrives may be of its earlier election
 }
+
+func (s *server) hasTimedOutAsVoter() bool { return s.term != 0 && s.timeouts.afterVote == s.term }
 
 // explainKeptTerm takes a line in the term of its server's Timeout for a sign of pre-votes. But a candidate that goes on in that term may as
 // well have failed to raise it.

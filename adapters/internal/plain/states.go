@@ -238,6 +238,9 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.stood = c.CurrentTerm
 		d.noteCampaign(s, s.stood)
 	}
+	if entersTerm && s.hasTerm {
+		s.entered = c.CurrentTerm
+	}
 	if entersTerm {
 		s.role, s.vote, s.timedOut = spec.UnknownRole, spec.Nil, false
 		d.excuseTerm(a)

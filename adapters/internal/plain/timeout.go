@@ -24,7 +24,9 @@ type timeoutLine struct {
 // timeouts is what the Timeouts of one server have left open.
 type timeouts struct {
 	began      uint64 // the term of the last one that was read as an election
+	raised     uint64 // like began, but only if the term was new to the cluster, and an earlier one of the server was known
 	unsureTerm uint64 // the term of the first one, if the server may have had that before, until it acts as a candidate in it
+	afterVote  uint64 // the last term in which one has followed a vote for another, and no election of its own
 	keptTerm   uint64 // the last term that one has kept, although its event has raised terms; see keptterm.go
 
 	mayPreVote   bool // the last one may only have begun a pre-vote
@@ -132,7 +134,7 @@ func (d *decoder) announce(t timeoutLine) {
 	if s.hasKept(s.term) && mayCampaign && !has(t.State, spec.HasRole) { // so that a finding about its campaign can cite this line
 		a.Kind = spec.BecomePreCandidate
 	}
-	s.timedOut = mayCampaign && d.timeoutNames() == 1 && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
+	s.timedOut = mayCampaign && !d.hasElectionLines() && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
 	d.beginTermForMerge()
 	conventions.Settle(&d.c.Recording, d.attempt(s.term))
 }
