@@ -85,7 +85,7 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
 	}
-	isVoter := cmp.Or(s.vote, s.id) != s.id && max(s.stood, s.campaigned) < s.term
+	isVoter := s.isMereVoter() && s.campaigned < s.term
 	if t.keepsTerm && isVoter && d.l.namesAction() {
 		s.timeouts.afterVote = s.term
 	}
@@ -117,10 +117,24 @@ func (d *decoder) campaignsAfterTimeout(s *server, term uint64) bool {
 	case s.hasKeptAsVoter():
 		return s == d.s || hasAsked
 	case s.hasTimedOutAsVoter():
-		showsWholeTerm := d.c.Complete && s.entered == term // an election before its vote would have had a line
-		return acts || hasAsked && showsWholeTerm
+		return acts || hasAsked && d.showsWholeTerm(s)
 	}
 	return s.hasKept(term) && acts // a message that arrives may be of its earlier election
+}
+
+// hasAskedByEarlyClock reports whether another file has shown the request of a voter, which no earlier line of its own accounts for.
+func (d *decoder) hasAskedByEarlyClock() bool {
+	s := d.s
+	hasAsked := !d.knowsOrder() && s.askedOthers == s.term && s.provenElsewhere < s.term
+	return hasAsked && s.isMereVoter() && d.showsWholeTerm(s) && d.l.namesAction()
+}
+
+// isMereVoter reports whether s has voted for another in its term, and had no election in it.
+func (s *server) isMereVoter() bool { return cmp.Or(s.vote, s.id) != s.id && s.stood < s.term }
+
+// showsWholeTerm reports whether an election of s in its term would have had a line.
+func (d *decoder) showsWholeTerm(s *server) bool {
+	return d.c.WholeRun || d.c.Complete && s.entered == s.term
 }
 
 func (s *server) hasTimedOutAsVoter() bool { return s.term != 0 && s.timeouts.afterVote == s.term }

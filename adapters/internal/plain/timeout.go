@@ -100,6 +100,8 @@ func (d *decoder) keepsTerm(c spec.State) bool {
 // precedesElection reports whether a Timeout is not itself the step that raises the term.
 func (d *decoder) precedesElection(t timeoutLine) bool {
 	switch {
+	case t.keepsTerm && d.hasAskedByEarlyClock():
+		return false
 	case t.hasOldRole, t.breaksHabit, d.repeatsOtherEvent(t):
 		return true
 	case t.keepsTerm && !d.l.isStated(): // an earlier line may have seemed to raise the term only because none had shown the term before it

@@ -220,3 +220,18 @@ func TestReceiptAfterAnImpliedElection(t *testing.T) {
 		assert.Equal(t, want, got, detail)
 	}
 }
+
+// TestRequestOfAVoterByAnEarlyClock: no order of the files lets a voter ask in the term of its vote.
+func TestRequestOfAVoterByAnEarlyClock(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","server":%q,"action":%q,"currentTerm":%d%s}` + "\n"
+	const request = `,"from":%q,"messageTerm":%d,"voteGranted":%t`
+	for _, term := range []int{1, 2} {
+		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{
+			"n1": fmt.Sprintf(line, 0, "n1", "Timeout", 0, "") + fmt.Sprintf(line, 3, "n1", "BecomeLeader", 1, ""),
+			"n2": fmt.Sprintf(line, 1, "n2", "BecomeFollower", 1, "") +
+				fmt.Sprintf(line, 2, "n2", "HandleRequestVoteRequest", 1, fmt.Sprintf(request, "n1", 1, true)) + fmt.Sprintf(line, 5, "n2", "Timeout", 1, ""),
+			"n3": fmt.Sprintf(line, 4, "n3", "HandleRequestVoteRequest", term, fmt.Sprintf(request, "n2", term, false)),
+		}), wholeRun))
+		assert.Equal(t, term == 1, strings.HasPrefix(got, "violation"), "%s %s", got, detail)
+	}
+}
