@@ -41,7 +41,7 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	switch {
 	case !x.asks && !d.knowsOrder(): // another clock may put the Timeout later
 	case d.l.event.Response && x.result != spec.Holds: // a refusal has the term of the voter
-	case d.c.WholeRun && d.messageTerm() > 1: // only a new cluster begins an election without a timer
+	case d.c.WholeRun && (d.messageTerm() > 1 || d.c.elected && s.stood == 0 && !d.termIsSure()): // only a new cluster begins an election without a timer
 		d.c.marksPreVotes = true
 	case elected == 0, max(s.led, s.offer.Term, s.timeouts.raised) != elected: // that Timeout may itself have begun the pre-vote
 	case x.asks && !x.answer, d.messageTerm() == elected+1: // otherwise it may be from before the election
@@ -64,7 +64,7 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 		return false
 	case c.Role >= spec.Candidate, s.role == spec.Leader, d.c.marksPreVotes:
 		return false
-	case d.c.hasPreVotes && (!d.c.WholeRun || d.c.hasKeptTerm()): // a whole run would have had such a line at each earlier pre-vote
+	case d.mayTimeoutBeginPreVotes():
 		return true
 	case c.VotedFor == s.id:
 		return false
@@ -80,7 +80,7 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 func (d *decoder) testKeptTerm(t timeoutLine) {
 	s := d.s
 	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails // otherwise it has corrected the habit
-	showsPreVote := d.c.hasPreVotes || t.hasOldRole && !d.c.WholeRun
+	showsPreVote := d.mayTimeoutBeginPreVotes() || t.hasOldRole && !d.c.WholeRun
 	if breaksHabit && !showsPreVote && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
@@ -93,6 +93,11 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 	if (breaksHabit || repeatsElection) && d.timeoutNames() == 1 {
 		s.timeouts.keptTerm = t.CurrentTerm
 	}
+}
+
+// mayTimeoutBeginPreVotes reports whether the program has pre-votes, and may log them as Timeouts. A whole run would have shown that already.
+func (d *decoder) mayTimeoutBeginPreVotes() bool {
+	return d.c.hasPreVotes && (!d.c.WholeRun || d.c.hasKeptTerm())
 }
 
 func (c *cluster) hasKeptTerm() bool {
