@@ -127,8 +127,9 @@ func (d *decoder) beginElectionOfPeer(term uint64) {
 	sentIn := cmp.Or(l.number[l.first(names.MessageTerm, names.Term)], term)
 	isAsker := key == names.Candidate || key == names.Leader || key == names.To || l.namesAction() && !e.Response
 	refuses := cmp.Or(l.result, e.Result) == spec.Fails
-	hasTermOfRequest := d.termIsSure() && !sendsAnswer // a refusal has the term of the voter
-	mayBeOld := !hasTermOfRequest && term <= d.shared().highestTerm && (e.Response || cmp.Or(peer.firstStood, term) < term)
+	hasEarlierElection := cmp.Or(peer.firstStood, term) < term
+	hasTermOfRequest := d.termIsSure() && !(sendsAnswer && hasEarlierElection) // a refusal has the term of the voter
+	mayBeOld := !hasTermOfRequest && term <= d.shared().highestTerm && (e.Response || hasEarlierElection)
 	switch {
 	case l.pre, peer == d.s, refuses && mayBeOld:
 	case e.MaySendRequest(), key == names.Peer && e.IsMessage() && !e.Receives && l.result == spec.Unknown: // the peer may be the receiver

@@ -41,7 +41,7 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	switch {
 	case !x.asks && !d.knowsOrder(): // another clock may put the Timeout later
 	case d.l.event.Response && x.result != spec.Holds: // a refusal has the term of the voter
-	case d.c.WholeRun && (d.messageTerm() > 1 || d.c.elected && s.stood == 0 && !d.termIsSure()): // only a new cluster begins an election without a timer
+	case d.c.WholeRun && d.messageTerm() > 1: // only a new cluster begins an election without a timer
 		d.c.marksPreVotes = true
 	case elected == 0, max(s.led, s.offer.Term, s.timeouts.raised) != elected: // that Timeout may itself have begun the pre-vote
 	case x.asks && !x.answer, d.messageTerm() == elected+1: // otherwise it may be from before the election
