@@ -21,7 +21,8 @@ func openFirstTimeout(cluster *freeze.Node) {
 	for _, s := range candidates {
 		cluster.Fields["first"] = freeze.Struct("internal/ownlog/plain.firstTimeout", freeze.Fields{"title": freeze.String(s.Get("stoodBy").Text)})
 		if s.Get("term").N == 1 {
-			s.Fields["timedOut"], s.Fields["mayHaveBegun"] = freeze.Bool(true), freeze.Bool(true)
+			s.Fields["timedOut"] = freeze.Bool(true)
+			s.Fields["timeouts"] = freeze.Struct("internal/ownlog/plain.timeouts", freeze.Fields{"began": s.Get("stood"), "mayHaveBegun": freeze.Bool(true)})
 		}
 	}
 }
