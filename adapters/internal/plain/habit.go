@@ -32,10 +32,12 @@ func (d *decoder) learnHabit(t timeoutLine) {
 func (d *decoder) showsHabit(t timeoutLine) bool {
 	s, isNewTerm := d.s, t.CurrentTerm > d.shared().highestTerm
 	if d.use.announces != spec.Unknown {
-		return d.isTimeoutOpen() && (t.keepsTerm || isNewTerm) || t.keepsTerm && d.mayHaveMisreadHabit(t.State)
+		decidesFirstTimeout := d.isTimeoutOpen() && (t.keepsTerm || isNewTerm)
+		return decidesFirstTimeout || t.keepsTerm && d.mayHaveMisreadHabit(t.State)
 	}
 	// In an excerpt, the server may already have been in a term that others have reached.
-	mayHaveHadTerm := (!s.hasTerm || t.CurrentTerm == s.term && !t.keepsTerm) && t.CurrentTerm != 0 && !isNewTerm
+	hidesTermBefore := !s.hasTerm || t.CurrentTerm == s.term && !t.keepsTerm
+	mayHaveHadTerm := hidesTermBefore && t.CurrentTerm != 0 && !isNewTerm
 	return !mayHaveHadTerm || has(t.State, spec.HasRole) || d.c.WholeRun || !d.l.namesAction()
 }
 

@@ -136,7 +136,8 @@ func (d *decoder) announce(t timeoutLine) {
 	if s.hasKept(s.term) && mayCampaign && !has(t.State, spec.HasRole) { // so that a finding about its campaign can cite this line
 		a.Kind = spec.BecomePreCandidate
 	}
-	s.timedOut = mayCampaign && !d.hasElectionLines() && (l.isStated() || d.c.WholeRun || d.isScout) // otherwise a pre-vote may follow, and fail
+	impliesElection := l.isStated() || d.c.WholeRun || d.isScout // otherwise a pre-vote may follow, and fail
+	s.timedOut = mayCampaign && impliesElection && !d.hasElectionLines()
 	d.beginTermForMerge()
 	conventions.Settle(&d.c.Recording, d.attempt(s.term))
 }
