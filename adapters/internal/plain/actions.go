@@ -152,9 +152,7 @@ func (d *decoder) testFirstAcknowledgement(x exchange) {
 func (d *decoder) handlesRequest(x exchange) {
 	l, s, c := d.l, d.s, d.stateBeside(x)
 	if !l.event.Response && !l.event.Sends {
-		if x.result == spec.Holds && l.has(names.Match) {
-			d.takeEarlyLog(&c, d.position(names.Match))
-		}
+		d.takeLogBeforeAnswer(x, &c)
 		d.receiveRequest(x, &c)
 		d.learnRequests(x)
 	}

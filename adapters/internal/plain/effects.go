@@ -11,7 +11,7 @@ import (
 )
 
 // A program may write the line of an action before the step, after it, or in the middle. So a Resign that shows a leader is either a
-// fault or a habit. This file decides that for the term, the role, the vote and the log: all lines of one action must agree with the first
+// fault or a habit. This file decides that for the term, the role and the vote: all lines of one action must agree with the first
 // whose step changes the variable.
 
 // earlyValues are those that the first line of an action has shown from before its step.
@@ -233,39 +233,6 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 		return early.Has == spec.HasRole && early.Role == spec.Candidate
 	}
 	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
-}
-
-// takeEarlyLog reads the log on the line of an action that writes up to an index. If that log is from before the step, it gets a
-// step of its own, and leaves the line and its state c.
-func (d *decoder) takeEarlyLog(c *spec.State, index uint64) {
-	u := d.use
-	d.readLog(c)
-	switch {
-	case !has(*c, spec.HasLastIndex) || u.followsWrite() || d.l.isAfterStep(),
-		d.l.has(names.PrevIndex) && c.LastIndex < d.position(names.PrevIndex): // it is too short before the step as well
-		return
-	case c.LastIndex < index && c.LastIndex == d.s.end:
-		d.noteEarlyValues(*c, spec.HasLastIndex)
-	case d.c.WholeRun && d.s.led == 0 && c.LastIndex > max(index, d.s.end, d.s.longest): // no earlier request has brought so much
-		return
-	case u.showsStateBefore: // the log changes after the term
-	case d.c.logsEarly && d.c.showsAfter == 0 && c.LastIndex == d.s.end && c.LastTerm == d.s.endTerm: // all actions precede their steps, and this one may replace entries
-	case u.showsBefore&spec.HasLastIndex == 0:
-		if c.LastIndex > d.s.end && c.LastIndex >= index {
-			u.showsAfter |= spec.HasLastIndex
-			d.c.showsAfter |= spec.HasLastIndex
-		}
-		return
-	}
-	fields := logEnd
-	if d.c.logsEarly { // the commit index changes after the term and the log
-		fields |= spec.HasCommit
-	}
-	before := *c
-	forget(&before, ^fields)
-	d.record(spec.Observe, before)
-	d.excuse(c, fields)
-	d.l.setText(names.Log, "")
 }
 
 // restartsInRole reports whether a Restart with the state c leaves a candidate or a leader. If the line repeats its server's commit index,

@@ -37,6 +37,9 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	if x.request != spec.PreVoteRequest || s == nil || s.timedOut || s.timeouts.keptTerm != 0 {
 		return
 	}
+	if x.result == spec.Holds {
+		s.timeouts.preVoted = s.term
+	}
 	elected := s.timeouts.began
 	switch {
 	case !x.asks && !d.knowsOrder(): // another clock may put the Timeout later
@@ -79,8 +82,9 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 // testKeptTerm takes a Timeout that is about to be read as an announcement.
 func (d *decoder) testKeptTerm(t timeoutLine) {
 	s := d.s
-	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails // otherwise it has corrected the habit
-	showsPreVote := d.mayTimeoutBeginPreVotes() || t.hasOldRole && !d.c.WholeRun
+	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails      // otherwise it has corrected the habit
+	endsPreVote := s.timeouts.preVoted == s.term && !d.c.hasKeptTerm() // then it should begin the election
+	showsPreVote := d.mayTimeoutBeginPreVotes() && !endsPreVote || t.hasOldRole && !d.c.WholeRun
 	if breaksHabit && !showsPreVote && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))

@@ -146,5 +146,5 @@ func (s *server) hasCampaignedIn(term uint64) bool { return term != 0 && s.campa
 
 func (d *decoder) doubtOwnVote(s *server, term uint64, does string) {
 	d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s %s in term %d, in which it has campaigned; that is legal only if Timeout casts no vote, "+
-		`as in raft.tla; add "votedFor" to each Timeout`, d.c.NameOf(s.id), does, term))
+		`as in raft.tla; log "votedFor" as it is after each Timeout`, d.c.NameOf(s.id), does, term))
 }

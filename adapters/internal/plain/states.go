@@ -269,6 +269,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	d.followOwnVote(a)
 	d.confirmEffect(c)
+	d.testUnwritten(c)
 }
 
 func (d *decoder) rememberRole(a *spec.Action) {

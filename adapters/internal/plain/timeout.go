@@ -27,6 +27,7 @@ type timeouts struct {
 	raised     uint64 // like began, but only if the term was new to the cluster, and an earlier one of the server was known
 	unsureTerm uint64 // the term of the first one, if the server may have had that before, until it acts as a candidate in it
 	afterVote  uint64 // the last term in which one has followed a vote for another, and no election of its own
+	preVoted   uint64 // the last term in which the server was granted a pre-vote that none had begun
 	keptTerm   uint64 // the last term that one has kept, although its event has raised terms; see keptterm.go
 
 	mayPreVote   bool // the last one may only have begun a pre-vote
