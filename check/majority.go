@@ -176,7 +176,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
 	case m.voters == 0: // only the lines name them, and they may change
-	case m.votedForOther.Len() > 0 && 2*(m.voters-m.votedForOther.Len()) <= m.voters:
+	case 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
 	case m.index != 0 && m.leadersFirst == m.at: // the commit may be older than the trace
 	case m.index == 0 && !m.showsCandidate && 2*(1+m.early.Len()) > m.voters: // their answers may have arrived before the first line

@@ -66,8 +66,12 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	return c
 }
 
-// noteLeftRole remembers the role that the server had before the current line, if that line steps down.
+// noteLeftRole remembers the role that the server had before the current line, if that line steps down. It also notes whether a
+// handler has left it a follower or a leader.
 func (d *decoder) noteLeftRole(was spec.Role) {
+	if s := d.s; d.l.event.Receives && s.hasEndedElection(s.term) {
+		s.settledIn = s.term
+	}
 	if step := d.l.event.Step; step != names.BecomeFollower && step != names.UpdateTerm {
 		was = spec.UnknownRole
 	}
@@ -83,7 +87,7 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 	}
 	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() == s.term
 	mayBeEarly := c.Has&wholeState != wholeState && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
-	if d.l.event.Receives && repeatsRole && mayBeEarly {
+	if d.l.event.Receives && repeatsRole && mayBeEarly && !d.use.showsStateBefore { // such a handler would show the old term too
 		d.excuse(c, spec.HasRole)
 	}
 }
@@ -91,11 +95,14 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 // testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
 func (d *decoder) testCandidacy(c spec.State) {
 	s := d.s
-	hasEnded := s.stood == c.CurrentTerm && (s.role == spec.Leader || s.role == spec.Follower)
-	mayHaveEndedIt := d.c.logsEarly && s.earlyRole != spec.Candidate // its line may follow that of the new role
-	if c.Role == spec.Candidate && d.l.event.Receives && hasEnded && !mayHaveEndedIt {
+	mayHaveEndedIt := d.c.logsEarly && s.settledIn < s.term // the line of one handler may follow that of the new role
+	if c.Role == spec.Candidate && d.l.event.Receives && s.hasEndedElection(c.CurrentTerm) && !mayHaveEndedIt {
 		d.raise("candidate again", fmt.Sprintf("%s is still Candidate in term %d, although an earlier step has made it %s", d.c.NameOf(s.id), c.CurrentTerm, s.role))
 	}
+}
+
+func (s *server) hasEndedElection(term uint64) bool {
+	return s.stood == term && (s.role == spec.Leader || s.role == spec.Follower)
 }
 
 // followOldVote reads the vote in the state c of a line with the answer x. A handler may show its new term with the old vote. But if a grant

@@ -38,7 +38,7 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 		return
 	}
 	if x.result == spec.Holds {
-		s.timeouts.preVoted = s.term
+		s.timeouts.preVoted = max(s.term, d.s.term) // no voter of a later term grants it, and another clock may put that term later
 	}
 	elected := s.timeouts.began
 	switch {
