@@ -15,6 +15,9 @@ import (
 type acknowledgement struct {
 	term uint64
 	last spec.Entry // its term is 0 if the line does not show it
+	end  uint64     // of the log on that line
+
+	isShown bool // a later line has had the entry
 }
 
 // lacks reports whether the log in c cannot have an entry.
@@ -24,27 +27,44 @@ func lacks(c spec.State, e spec.Entry) bool {
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
 func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
-	l := d.l
-	if x.result != spec.Holds || x.request != spec.AppendEntriesRequest {
+	if x.result != spec.Holds || x.request != spec.AppendEntriesRequest || d.use.followsWrite() {
 		return
 	}
-	ack := acknowledgement{term: d.messageTerm(), last: spec.Entry{Index: d.position(names.Match)}}
-	if !d.use.followsWrite() && d.c.logsEarly {
-		ack.last = d.lastAccepted(x)
-	} else if !l.has(names.Match) {
+	if d.readLog(c); !has(*c, spec.HasLastIndex) {
 		return
 	}
-	d.readLog(c)
-	isUnwritten := lacks(*c, ack.last)
-	d.takeEarlyLog(c, ack.last)
-	if isUnwritten && !has(*c, spec.HasLastIndex) {
-		d.s.unwritten = ack
+	m, entries := d.request(x.request, x.peer.id, d.s.id)
+	shown, last := *c, d.lastAccepted(m, entries)
+	if !fitsRequest(shown, m) { // that is a fault before the step as well
+		return
+	}
+	switch {
+	case !d.showsEarlyLog(shown, last):
+	case m.Has&spec.MsgEntries != 0 && m.Entries == 0: // a heartbeat leaves the log as it is, so the answer must fit that
+		d.observeBefore(c, 0)
+	default:
+		d.observeBefore(c, logEnd)
+		if lacks(shown, last) {
+			d.s.unwritten = acknowledgement{term: m.Term, last: last, end: shown.LastIndex}
+		}
 	}
 }
 
+// takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
+func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
+	if d.readLog(c); d.showsEarlyLog(*c, spec.Entry{Index: index}) {
+		d.observeBefore(c, logEnd)
+	}
+}
+
+// fitsRequest reports whether the log in c may have the entry before those of a request.
+func fitsRequest(c spec.State, m spec.Message) bool {
+	endsInLaterTerm := c.LastIndex == m.LogIndex && c.LastTerm > cmp.Or(m.LogTerm, c.LastTerm)
+	return !endsInLaterTerm && !lacks(c, spec.Entry{Index: m.LogIndex, Term: m.LogTerm})
+}
+
 // lastAccepted returns the last entry that the line acknowledges.
-func (d *decoder) lastAccepted(x exchange) spec.Entry {
-	m, entries := d.request(x.request, x.peer.id, d.s.id)
+func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry {
 	last := spec.Entry{Index: m.LogIndex + m.Entries}
 	switch {
 	case d.l.has(names.Match) && d.position(names.Match) != last.Index:
@@ -55,21 +75,18 @@ func (d *decoder) lastAccepted(x exchange) spec.Entry {
 	return last
 }
 
-// takeEarlyLog reads the log on the line of an action that writes up to an entry. If that log is from before the step, it gets a
-// step of its own, and leaves the line and its state c.
-func (d *decoder) takeEarlyLog(c *spec.State, last spec.Entry) {
+// showsEarlyLog reports whether the log in c is from before an action that writes up to an entry. It also learns the habit of that action.
+func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
-	d.readLog(c)
 	mayHaveNoOp := d.c.logsEarly && d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
 	isUnchanged := c.LastIndex == s.end && cmp.Or(s.endTerm, c.LastTerm) == c.LastTerm
 	switch {
-	case !has(*c, spec.HasLastIndex) || u.followsWrite() || d.l.isAfterStep(),
-		d.l.has(names.PrevIndex) && c.LastIndex < d.position(names.PrevIndex): // it is too short before the step as well
-		return
+	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
+		return false
 	case c.LastIndex < last.Index && (c.LastIndex == s.end || mayHaveNoOp):
-		d.noteEarlyValues(*c, spec.HasLastIndex)
+		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
-		return
+		return false
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
@@ -77,9 +94,16 @@ func (d *decoder) takeEarlyLog(c *spec.State, last spec.Entry) {
 			u.showsAfter |= spec.HasLastIndex
 			d.c.showsAfter |= spec.HasLastIndex
 		}
-		return
+		return false
 	}
-	fields := logEnd
+	return true
+}
+
+// observeBefore moves some variables from the state c of a line into a step before it.
+func (d *decoder) observeBefore(c *spec.State, fields spec.StateFields) {
+	if fields&logEnd != 0 {
+		d.l.setText(names.Log, "")
+	}
 	if d.c.logsEarly { // the commit index changes after the term and the log
 		fields |= spec.HasCommit
 	}
@@ -87,22 +111,27 @@ func (d *decoder) takeEarlyLog(c *spec.State, last spec.Entry) {
 	forget(&before, ^fields)
 	d.record(spec.Observe, before)
 	d.excuse(c, fields)
-	d.l.setText(names.Log, "")
 }
 
-// testUnwritten doubts the last acknowledgement of a server, if the state c of its next step in that term still lacks the entry.
+// testUnwritten doubts the last acknowledgement of a server, if the state c of a later step lacks the entry.
 func (d *decoder) testUnwritten(c spec.State) {
 	s, e, ack := d.s, d.l.event, d.s.unwritten
-	beginsStep := e.Receives || e.Step == names.Timeout // another line may be part of the step that writes
+	if ack.term == 0 {
+		return
+	}
+	crashes := e.Step.Topic() == names.OfProcess
+	beginsStep := e.Receives || e.Step == names.Timeout || crashes // another line may be part of the step that writes
+	isLaterTerm := max(s.term, d.l.number[names.OwnTerm]) > ack.term
 	switch {
-	case ack.term == 0:
-	case e.Step.Topic() == names.OfProcess: // the crash may have come before the answer
+	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
 		s.unwritten = acknowledgement{}
-	case beginsStep && has(c, spec.HasLastIndex):
+	case !beginsStep || !has(c, spec.HasLastIndex):
+	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it
 		s.unwritten = acknowledgement{}
-		if max(s.term, d.l.number[names.OwnTerm]) == ack.term && lacks(c, ack.last) {
-			d.raise("unwritten", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log still lacks that entry at its next step",
-				d.c.NameOf(s.id), ack.last.Index, ack.term))
-		}
+	case lacks(c, ack.last):
+		d.raise("unwritten", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log lacks that entry at a later step",
+			d.c.NameOf(s.id), ack.last.Index, ack.term))
+	default:
+		s.unwritten.isShown = true
 	}
 }

@@ -44,6 +44,7 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	if early&spec.HasTerm != 0 { // the rest belongs to that term
 		u.showsStateBefore, d.c.logsEarly = true, true
+		d.testUnwritten(c)
 		d.excuse(&c, c.Has)
 		setRole(&effect, spec.Follower)
 	}
@@ -79,15 +80,16 @@ func (d *decoder) noteLeftRole(was spec.Role) {
 }
 
 // takeLeftRole removes the role from the state c of a handler that has read it before it stepped down, which has had a line of its own.
-// A whole state is written at one time, and so is the state of an action that is known to show the role after its step.
+// A whole state is read at one time, so it would have the old term too. An action that is known to show the new role has no excuse.
 func (d *decoder) takeLeftRole(c *spec.State) {
 	s := d.s
 	if d.l.stepsDown() && c.Role > spec.Follower && c.Role == s.earlyRole { // or the handler has had its line first
 		d.excuse(c, spec.HasRole)
 	}
-	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() == s.term
-	mayBeEarly := c.Has&wholeState != wholeState && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
-	if d.l.event.Receives && repeatsRole && mayBeEarly && !d.use.showsStateBefore { // such a handler would show the old term too
+	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() >= s.term
+	mayBeEarly := (c.Has&wholeState != wholeState || d.c.logsEarly && !s.hasJustEntered) && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
+	lacksOldTerm := d.use.showsStateBefore && s.hasJustEntered // such a handler would show that too
+	if d.l.event.Receives && repeatsRole && mayBeEarly && !lacksOldTerm {
 		d.excuse(c, spec.HasRole)
 	}
 }
@@ -186,7 +188,8 @@ func differing(a, b spec.State) (fields spec.StateFields) {
 // actions show them from after theirs. It then needs a second one, or a later line of its server that shows the effect.
 func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	l, u := d.l, d.use
-	isFirst := early&^u.showsBefore != 0
+	followsEarlyLog := early&spec.HasTerm != 0 && u.showsBefore&spec.HasLastIndex != 0 && !d.hasEarlyValues // the term changes before the log
+	isFirst := early&^u.showsBefore != 0 && !followsEarlyLog
 	u.showsBefore |= early
 	unusual := early & d.c.showsAfter
 	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them

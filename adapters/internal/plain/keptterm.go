@@ -126,7 +126,8 @@ func (d *decoder) campaignsAfterTimeout(s *server, term uint64) bool {
 	case s.hasKeptAsVoter():
 		return s == d.s || hasAsked
 	case s.hasTimedOutAsVoter():
-		return acts || hasAsked && d.showsWholeTerm(s)
+		becomesCandidate := s == d.s && d.l.event.Step == names.Timeout && (s.role == spec.Follower || s.role == spec.PreCandidate)
+		return acts || becomesCandidate || hasAsked && d.showsWholeTerm(s)
 	}
 	return s.hasKept(term) && acts // a message that arrives may be of its earlier election
 }

@@ -27,6 +27,7 @@ func (d *decoder) keepOwnTerm(before uint64) {
 	default:
 		d.entersTerm(term)
 	}
+	s.wasInTerm0 = s.wasInTerm0 || l.isZero(names.OwnTerm)
 	s.hasJustEntered = s.term > before && !l.event.IsMessage()
 }
 
@@ -39,6 +40,7 @@ func (d *decoder) showsFormerTerm(k names.Key, current uint64) {
 			return
 		}
 		d.doubtKey(k)
+		d.c.logsEarly = true
 	}
 	d.step(spec.Observe, inTerm(l.number[k]))
 }

@@ -238,7 +238,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.stood = c.CurrentTerm
 		d.noteCampaign(s, s.stood)
 	}
-	if entersTerm && s.hasTerm {
+	if entersTerm && (s.hasTerm || s.wasInTerm0) {
 		s.entered = c.CurrentTerm
 	}
 	if entersTerm {
