@@ -34,14 +34,20 @@ type majority struct {
 type claims map[spec.Ref]claim
 
 type claim struct {
-	commit uint64 // the highest index that it calls committed
-	wins   bool
-	led    uint64 // the term of a leader whose request it receives; the receiver may be in a later one
+	commit  uint64 // the highest index that it calls committed
+	wins    bool
+	appends bool   // it surely creates an entry in a stated term
+	led     uint64 // the term of a leader whose request it receives; the receiver may be in a later one
 }
 
 func (c claims) follow(a *spec.Action, _ *spec.Group) {
 	was := c[a.Ref]
-	now := claim{max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit), was.wins || a.Kind == spec.BecomeLeader, was.led}
+	now := was
+	now.commit = max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit)
+	now.wins = was.wins || a.Kind == spec.BecomeLeader
+	if a.Kind == spec.ClientRequest {
+		now.appends = a.Guesses == nil && a.After.CurrentTerm != 0
+	}
 	if t := a.Message.Type; a.Kind == spec.Receive && (t == spec.AppendEntriesRequest || t == spec.HeartbeatRequest) {
 		now.led = a.Message.Term
 	}
@@ -58,6 +64,8 @@ func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority)
 			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, showsKind: true}
 		case f.Rule == spec.ElectionQuorum:
 			return f, &majority{at: f.Ref, leader: f.Server, term: cmp.Or(c[f.Ref].led, f.Term), showsKind: true}
+		case f.Rule == spec.AppendFromLeader, f.Rule == spec.EntryOrigin && c[f.Ref].appends: // it leads without a win
+			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term}
 		case f.Rule == spec.CommitQuorum && c[f.Ref].commit != 0:
 			return f, &majority{at: f.Ref, leader: f.Server, term: f.Term, index: c[f.Ref].commit}
 		}
@@ -172,7 +180,7 @@ func (m *majority) isLate() bool {
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
-	hasGaps = hasGaps || m.index == 0 && m.isImplied && m.mayPrecedeTrace()
+	hasGaps = hasGaps || m.index == 0 && (m.isImplied || m.showsTimeouts) && m.mayPrecedeTrace()
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
 	case m.voters == 0: // only the lines name them, and they may change

@@ -48,6 +48,10 @@ type seam struct {
 
 // noteFallBack notes that a server is in an earlier term and has not started again.
 func (l *lines) noteFallBack() {
+	if agreesAboveOwnTerm(l.action) { // no order of the lines explains that
+		l.seam = seam{}
+		return
+	}
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
 	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.serversWithLines { // a majority, and at least two servers
@@ -57,6 +61,12 @@ func (l *lines) noteFallBack() {
 			b.Help = "put the oldest lines first; if the file mixes clusters, " + oneFile
 		}
 	}
+}
+
+// agreesAboveOwnTerm reports whether a server votes or acknowledges in a term that it has not entered by the end of that step.
+func agreesAboveOwnTerm(a *spec.Action) bool {
+	agrees := a.Kind == spec.Send && a.Message.Success && a.Message.Type != spec.PreVoteResponse
+	return agrees && a.After.Has&spec.HasTerm != 0 && a.After.CurrentTerm < a.Message.Term
 }
 
 // dismissSeam dismisses a suspected seam if a server continues normally across it.

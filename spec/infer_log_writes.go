@@ -32,7 +32,8 @@ func (m *Machine) longestLogOfWinner(s *server) (longest Tip, isKnown bool) {
 		return Tip{}, false
 	}
 	if l.mayBeLonger() {
-		return l.Base, m.missing.impliedMessages && m.showsEveryEntry() && m.entriesOfTerm(l.Led).End <= l.End
+		lacksNoOp := m.lastTerm(l) < l.Led && m.hiddenNoOps() > 0 // that has no line, and may be committed
+		return l.Base, m.missing.impliedMessages && m.showsEveryEntry() && !lacksNoOp && m.entriesOfTerm(l.Led).End <= l.End
 	}
 	return l.Base, m.showsEveryWrite()
 }

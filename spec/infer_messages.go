@@ -351,7 +351,12 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 		l := &s.logs.of[i]
 		if l.End == Any {
 			held = max(held, a.neededIndex())
-		} else if m.hasPrefix(l, m.leaderLog(term, l.End)) != Fails {
+			continue
+		}
+		switch matches := m.hasPrefix(l, m.leaderLog(term, l.End)); {
+		case matches == Unknown && (a.answersLeader() || a.Kind == Receive): // its answer says how far it matches
+			held = max(held, min(l.End, a.neededIndex()))
+		case matches != Fails:
 			held = max(held, l.End)
 		}
 	}

@@ -191,7 +191,7 @@ func (d *decoder) testMatch(c spec.State) {
 func (d *decoder) effectOfTerm(c spec.State) spec.State {
 	s := d.s
 	if c.CurrentTerm <= s.term || c.CurrentTerm != d.messageTerm() ||
-		d.timeoutNames() == 0 || s.stoodBlindly || d.use.showsStateBefore && !d.c.WholeRun { // it may have entered that term by an election of its own
+		d.timeoutNames() == 0 || s.stoodBlindly || (d.use.showsStateBefore || !s.hasTerm) && !d.c.WholeRun { // it may have entered that term by an election of its own
 		return spec.State{}
 	}
 	return spec.State{Has: spec.HasRole | spec.HasVote, Role: spec.Follower}

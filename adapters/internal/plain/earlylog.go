@@ -22,7 +22,8 @@ type acknowledgement struct {
 
 // lacks reports whether the log in c cannot have an entry.
 func lacks(c spec.State, e spec.Entry) bool {
-	return has(c, spec.HasLastIndex) && (c.LastIndex < e.Index || c.LastTerm != 0 && c.LastTerm < e.Term)
+	termsDiffer := c.LastTerm != 0 && e.Term != 0 && c.LastTerm != e.Term
+	return c.LastIndex < e.Index || termsDiffer && (c.LastIndex == e.Index || c.LastTerm < e.Term)
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
@@ -35,7 +36,8 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	}
 	m, entries := d.request(x.request, x.peer.id, d.s.id)
 	shown, last := *c, d.lastAccepted(m, entries)
-	if !fitsRequest(shown, m) { // that is a fault before the step as well
+	isOverstated := m.Has&spec.MsgLogIndex != 0 && m.Has&spec.MsgEntries != 0 && last.Index > max(m.LogIndex+m.Entries, shown.LastIndex)
+	if isOverstated || lacks(shown, spec.Entry{Index: m.LogIndex, Term: m.LogTerm}) { // that is a fault before the step as well
 		return
 	}
 	switch {
@@ -57,12 +59,6 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 	}
 }
 
-// fitsRequest reports whether the log in c may have the entry before those of a request.
-func fitsRequest(c spec.State, m spec.Message) bool {
-	endsInLaterTerm := c.LastIndex == m.LogIndex && c.LastTerm > cmp.Or(m.LogTerm, c.LastTerm)
-	return !endsInLaterTerm && !lacks(c, spec.Entry{Index: m.LogIndex, Term: m.LogTerm})
-}
-
 // lastAccepted returns the last entry that the line acknowledges.
 func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry {
 	last := spec.Entry{Index: m.LogIndex + m.Entries}
@@ -78,19 +74,26 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 // showsEarlyLog reports whether the log in c is from before an action that writes up to an entry. It also learns the habit of that action.
 func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
-	mayHaveNoOp := d.c.logsEarly && d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
+	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
+	mayLackLines := !d.c.WholeRun && c.LastIndex > s.end && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
 	isUnchanged := c.LastIndex == s.end && cmp.Or(s.endTerm, c.LastTerm) == c.LastTerm
 	switch {
 	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
 		return false
-	case c.LastIndex < last.Index && (c.LastIndex == s.end || mayHaveNoOp):
+	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore: // handlers show their effects
+		return false
+	case u.showsBefore&spec.HasLastIndex != 0 && d.c.WholeRun && s.led == 0 && c.LastIndex == last.Index && c.LastIndex > max(s.end, s.longest):
+		d.raise("late log", fmt.Sprintf("this %s shows the log after its step, so an earlier one has acknowledged an entry without writing it", d.l.title))
+		return false
+	case lacks(c, last) && (isUnchanged || mayHaveNoOp || mayLackLines):
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false
+	case isUnchanged && c.LastTerm == 0 && c.LastIndex > last.Index && s.led != 0 && s.led < last.Term: // it may be about to drop its own entries
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
-		if c.LastIndex > s.end && c.LastIndex >= last.Index {
+		if c.LastIndex > s.end && c.LastIndex >= last.Index && (s.hasTerm || d.c.WholeRun) {
 			u.showsAfter |= spec.HasLastIndex
 			d.c.showsAfter |= spec.HasLastIndex
 		}

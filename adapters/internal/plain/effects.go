@@ -17,7 +17,8 @@ import (
 // earlyValues are those that the first line of an action has shown from before its step.
 type earlyValues struct {
 	spec.State
-	title string
+	title     string
+	ofHandler bool
 }
 
 // mayPrecedeStep reports whether this file judges the current line. Outside a whole run, an earlier line must have shown the habit.
@@ -44,13 +45,16 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	if early&spec.HasTerm != 0 { // the rest belongs to that term
 		u.showsStateBefore, d.c.logsEarly = true, true
-		d.testUnwritten(c)
+		d.rememberEnd(c)
 		d.excuse(&c, c.Has)
 		setRole(&effect, spec.Follower)
 	}
 	hasEnteredBefore := d.c.logsEarly && c.CurrentTerm > d.s.term && !d.c.WholeRun
 	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 && !hasEnteredBefore { // otherwise it is the effect of an earlier step
 		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
+	}
+	if d.s.leftRole != spec.UnknownRole && changed&spec.HasVote != 0 && c.VotedFor != spec.Nil && c.VotedFor == effect.VotedFor { // stepping down casts no vote
+		d.c.showsAfter |= spec.HasVote
 	}
 	if d.followsUpdate() {
 		u.showsAfter |= spec.HasTerm
@@ -73,10 +77,14 @@ func (d *decoder) noteLeftRole(was spec.Role) {
 	if s := d.s; d.l.event.Receives && s.hasEndedElection(s.term) {
 		s.settledIn = s.term
 	}
-	if step := d.l.event.Step; step != names.BecomeFollower && step != names.UpdateTerm {
-		was = spec.UnknownRole
+	switch {
+	case !d.l.stepsDown():
+		d.s.leftRole = spec.UnknownRole
+	case d.l.role == spec.Leader && d.s.hasJustEntered: // a second line with that role in the new term has no excuse
+		d.s.leftRole = spec.Follower
+	default:
+		d.s.leftRole = cmp.Or(was, spec.Follower)
 	}
-	d.s.leftRole = was
 }
 
 // takeLeftRole removes the role from the state c of a handler that has read it before it stepped down, which has had a line of its own.
@@ -87,8 +95,8 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 		d.excuse(c, spec.HasRole)
 	}
 	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() >= s.term
-	mayBeEarly := (c.Has&wholeState != wholeState || d.c.logsEarly && !s.hasJustEntered) && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
-	lacksOldTerm := d.use.showsStateBefore && s.hasJustEntered // such a handler would show that too
+	mayBeEarly := (c.Has&wholeState != wholeState || d.c.logsEarly) && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
+	lacksOldTerm := d.c.logsEarly && s.hasJustEntered // such a program would show that too
 	if d.l.event.Receives && repeatsRole && mayBeEarly && !lacksOldTerm {
 		d.excuse(c, spec.HasRole)
 	}
@@ -155,6 +163,12 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 	if c.CurrentTerm <= s.term {
 		return before
 	}
+	if s.leftRole != spec.UnknownRole && !s.hasJustEntered && d.l.event.Receives { // its last line has announced that term
+		before.Role, before.VotedFor = spec.Follower, spec.Nil
+	}
+	if d.c.logsEarly && s.role == spec.Leader && d.l.event.Receives { // this is the term before the step, and it has not won that
+		before.Role = spec.Follower
+	}
 	if d.c.logsEarly || // it may have entered that term without a line, as by a refusal
 		c.CurrentTerm <= max(s.heard, 1) || // it may have started in that term, or entered it after an earlier line
 		c.CurrentTerm < d.messageTerm() { // this step does not lead there
@@ -167,7 +181,7 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 	return before
 }
 
-// differing returns which of the term, the role, the vote and the last index differ between two states.
+// differing returns which of the term, the role, the vote and the end of the log differ between two states.
 func differing(a, b spec.State) (fields spec.StateFields) {
 	if a.CurrentTerm != b.CurrentTerm {
 		fields |= spec.HasTerm
@@ -178,7 +192,7 @@ func differing(a, b spec.State) (fields spec.StateFields) {
 	if a.VotedFor != b.VotedFor {
 		fields |= spec.HasVote
 	}
-	if a.LastIndex != b.LastIndex {
+	if a.LastIndex != b.LastIndex || a.Has&b.Has&spec.HasLastTerm != 0 && a.LastTerm != b.LastTerm {
 		fields |= spec.HasLastIndex
 	}
 	return fields
@@ -195,18 +209,25 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them
 		unusual &= spec.HasTerm
 	}
-	if l.event.IsMessage() { // to acknowledge an entry without writing it is a common fault
+	allPrecede := u.showsStateBefore || d.c.logsEarly && d.c.showsAfter == 0
+	if l.event.IsMessage() && !allPrecede { // to acknowledge an entry without writing it is a common fault
 		unusual |= early & spec.HasLastIndex
 	}
 	if l.event.IsMessage() && d.s.request.LogIndex+d.s.request.Entries > 0 { // so is to acknowledge it without stepping down
 		unusual |= early & d.c.showsAfter & spec.HasRole
 	}
+	if l.event.IsMessage() && c.Role == spec.Leader && early&spec.HasTerm == 0 { // and to go on leading in the new term
+		unusual |= early & spec.HasRole
+	}
 	switch {
 	case !isFirst:
 		conventions.Settle(&d.c.Recording, l.title)
 	case unusual != 0:
+		if unusual&spec.HasLastIndex != 0 {
+			unusual |= c.Has & logEnd
+		}
 		c.Has, d.hasEarlyValues = unusual, true
-		d.s.early = earlyValues{c, l.title}
+		d.s.early = earlyValues{c, l.title, l.event.IsMessage()}
 		d.raise(l.title, fmt.Sprintf("the %s of %s has no effect on its line, and none on a later one; if the line is written before the step, write it after",
 			l.title, d.c.NameOf(d.s.id)))
 	}
@@ -232,6 +253,9 @@ func (d *decoder) confirmEffect(c spec.State) {
 
 // hasSameEffect reports whether the current step would change some early values by itself, so that it says nothing about their step.
 func (d *decoder) hasSameEffect(early *earlyValues) bool {
+	if early.ofHandler && early.Has == spec.HasRole && d.s.term > early.CurrentTerm { // a new term ends any role
+		return !d.c.logsEarly
+	}
 	switch d.l.event.Step {
 	case names.Restart:
 		return true
@@ -240,7 +264,7 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 	case names.BecomeLeader:
 		return d.l.title == early.title
 	case names.Timeout: // it may still have been a candidate
-		return early.Has == spec.HasRole && early.Role == spec.Candidate
+		return early.Has == spec.HasRole && early.Role == spec.Candidate && d.l.role != spec.Follower
 	}
 	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
 }
@@ -254,7 +278,7 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
 	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {
 		d.excuse(c, spec.HasCommit)
-	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
+	} else if isReset := has(*c, spec.HasCommit) && n < d.s.commit; c.Role == spec.Leader && (d.use.showsBefore == 0 || isReset) {
 		return true
 	}
 	return d.afterStep(*c, inRole(spec.Follower)).Role != spec.Follower

@@ -23,6 +23,9 @@ func (d *decoder) noteFirstTimeout(c spec.State) {
 	if c.CurrentTerm != 1 || c.VotedFor == d.s.id || d.shared().campaigns || !d.l.isStated() && !d.c.WholeRun {
 		return
 	}
+	if d.isAction() && c.Role == spec.Candidate { // a cluster starts with followers
+		d.use.showsAfter |= spec.HasRole
+	}
 	d.c.first = firstTimeout{title: d.l.title, showsEffect: d.s.hasTerm || c.Role == spec.Candidate, deniesVote: has(c, spec.HasVote) && d.isOwnVoteOpen()}
 }
 

@@ -153,7 +153,7 @@ func (s *server) hasTimedOutAsVoter() bool { return s.term != 0 && s.timeouts.af
 // well have failed to raise it.
 func (d *decoder) explainKeptTerm() {
 	s := d.s
-	goesOn := s.timeouts.retries && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
+	goesOn := (s.timeouts.retries || s.followed == s.term) && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
 	if d.c.hasPreVotes || !goesOn {
 		d.learnPreVotes()
 		return

@@ -64,7 +64,8 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(false)
 	case a.Kind == spec.Timeout && c.VotedFor == s.id, a.Kind == spec.BecomeLeader && d.winsByUnloggedVote():
 		d.learnOwnVote(true)
-	case a.Kind == spec.BecomeLeader && c.VotedFor == s.id:
+	case c.VotedFor == s.id && max(s.led, s.backed) == s.term && s.storedIn < s.term: // others have acted on its campaign
+		s.storedIn = s.term
 		d.storeVote(*c)
 	case lacksVote && s.hasCampaignedIn(s.term) && !d.mayNotHaveCampaigned(s, s.term):
 		d.doubtOwnVote(s, s.term, "has no vote")
@@ -112,8 +113,12 @@ func (d *decoder) noteAsker(x exchange) {
 	}
 }
 
-// testLateRequest doubts a request of a term that s has left, if it has voted for a rival in that term.
+// testLateRequest doubts a request of a term that s has left, if it has voted for a rival in that term. So it does if
+// only the line of that rival has shown the vote.
 func (d *decoder) testLateRequest(s *server, term uint64) {
+	if s.granted.term == term {
+		d.testOwnVote(s, term, s.granted.to)
+	}
 	if !d.isOwnVoteOpen() || term == 0 || term >= s.term {
 		return
 	}

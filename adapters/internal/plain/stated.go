@@ -27,7 +27,6 @@ func (d *decoder) keepOwnTerm(before uint64) {
 	default:
 		d.entersTerm(term)
 	}
-	s.wasInTerm0 = s.wasInTerm0 || l.isZero(names.OwnTerm)
 	s.hasJustEntered = s.term > before && !l.event.IsMessage()
 }
 

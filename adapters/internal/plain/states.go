@@ -264,11 +264,16 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 			s.commitTerm = s.term
 		}
 	}
-	if has(c, spec.HasLastIndex) {
-		s.end, s.endTerm = c.LastIndex, c.LastTerm
-	}
+	d.rememberEnd(c)
 	d.followOwnVote(a)
 	d.confirmEffect(c)
+}
+
+// rememberEnd notes where the log in c ends.
+func (d *decoder) rememberEnd(c spec.State) {
+	if has(c, spec.HasLastIndex) {
+		d.s.end, d.s.endTerm = c.LastIndex, c.LastTerm
+	}
 	d.testUnwritten(c)
 }
 
