@@ -77,6 +77,9 @@ func TestLateVotes(t *testing.T) {
 		{"a long trace has the campaign", timesOut("a", 3) + leads + grants("b", "a", 3) + long, comesLate},
 		{"a long trace has the win", wins("a", 3) + grants("b", "a", 3) + long, comesLate},
 
+		{"the Timeout of the win precedes the excerpt", wins("a", 3) + grants("b", "a", 3) + long + timesOut("b", 4) + grants("c", "b", 4), unsuspected},
+		{"both votes follow that win", wins("a", 3) + votes + long + timesOut("b", 4) + grants("c", "b", 4), comesLate},
+
 		{"the silent server may have voted", wins("a", 3) + grants("b", "a", 3), unsuspected},
 		{"that server is a rival", timesOut("c", 3) + wins("a", 3) + grants("b", "a", 3), comesLate},
 	})
@@ -109,6 +112,21 @@ func TestRivalVotes(t *testing.T) {
 
 		{"both may only begin a pre-vote", timesOut("a", 0) + timesOut("b", 0) + timesOut("c", 0) + wins("a", 1), suspected},
 		{"both go on to ask", timesOut("a", 0) + timesOut("b", 0) + timesOut("c", 0) + asks("b", "a", 1) + asks("c", "a", 1) + wins("a", 1), outvoted},
+	})
+}
+
+// TestLeaderWithoutAWin: a follower that acts as a leader needs the same votes as a winner.
+func TestLeaderWithoutAWin(t *testing.T) {
+	follows := timesOut("c", 1) + grants("b", "c", 1) + wins("c", 1) + timesOut("a", 2) + restarts("a", 2)
+	sends := actionLine("AppendEntries", "a", 2, `,"to":"b","messageTerm":2,"prevLogIndex":0,"prevLogTerm":0,"entries":[]`)
+	votes := grants("b", "a", 2) + grants("c", "a", 2)
+	leads := timesOut("c", 0) + grants("b", "c", 1) + wins("c", 1) + hears("a", "c", 1) + timesOut("a", 1)
+	checkMajorities(t, threeVoters, []majorityCase{
+		{"a request precedes the votes", follows + sends + votes, comesLate},
+		{"the request follows a win", timesOut("a", 2) + votes + wins("a", 2) + sends, unsuspected},
+
+		{"it appends after its vote for a rival", leads + grants("c", "a", 2) + appends("c", 2, 1), outvoted},
+		{"it appends before that vote", leads + appends("c", 1, 1) + grants("c", "a", 2), unsuspected},
 	})
 }
 
