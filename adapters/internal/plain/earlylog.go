@@ -82,7 +82,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 		return false
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore: // handlers show their effects
 		return false
-	case u.showsBefore&spec.HasLastIndex != 0 && d.c.WholeRun && s.led == 0 && c.LastIndex == last.Index && c.LastIndex > max(s.end, s.longest):
+	case u.showsBefore&spec.HasLastIndex != 0 && c.LastIndex == last.Index && d.hasNewEntries(c):
 		d.raise("late log", fmt.Sprintf("this %s shows the log after its step, so an earlier one has acknowledged an entry without writing it", d.l.title))
 		return false
 	case lacks(c, last) && (isUnchanged || mayHaveNoOp || mayLackLines):
@@ -100,6 +100,14 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 		return false
 	}
 	return true
+}
+
+// hasNewEntries reports whether the log in c has entries that no earlier step of a whole run can have brought.
+func (d *decoder) hasNewEntries(c spec.State) bool {
+	s := d.s
+	isLonger := s.led == 0 && c.LastIndex > max(s.end, s.longest) // a leader may append without a line
+	isOfNewLeader := c.LastTerm > max(s.led, s.followed, s.endTerm)
+	return d.c.WholeRun && (isLonger || isOfNewLeader)
 }
 
 // observeBefore moves some variables from the state c of a line into a step before it.

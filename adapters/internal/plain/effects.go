@@ -275,10 +275,13 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
+	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog                       // a higher one is a fault before the crash too
+	if c.Role == spec.Leader && has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit { // only the crash has lowered that
+		return true
+	}
 	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {
 		d.excuse(c, spec.HasCommit)
-	} else if isReset := has(*c, spec.HasCommit) && n < d.s.commit; c.Role == spec.Leader && (d.use.showsBefore == 0 || isReset) {
+	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
 		return true
 	}
 	return d.afterStep(*c, inRole(spec.Follower)).Role != spec.Follower

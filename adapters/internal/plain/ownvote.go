@@ -51,7 +51,8 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 	if d.l.role >= spec.Candidate && d.l.event.Step != names.Timeout && s.term == s.timeouts.unsureTerm {
 		s.timeouts.unsureTerm = 0
 	}
-	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 {
+	mayShowOldTerm := d.l.event.Step == names.Timeout && a.Kind == spec.Observe && !d.l.namesAction() // the role may change first
+	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 && !mayShowOldTerm {
 		d.noteCampaign(s, c.CurrentTerm)
 	}
 	switch {
@@ -104,7 +105,8 @@ func (d *decoder) noteAsker(x exchange) {
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:
 		term := d.l.number[names.MessageTerm]
-		if term == 0 && d.hasOneElection(x.peer) && x.peer.term == d.messageTerm() && d.l.namesAction() {
+		grantsInTerm := x.result == spec.Holds && x.peer.hasTimedOutAsVoter() && d.l.hasTerm() && !d.c.logsEarly
+		if term == 0 && (d.hasOneElection(x.peer) || grantsInTerm) && x.peer.term == d.messageTerm() && d.l.namesAction() {
 			term = x.peer.term
 		}
 		x.peer.askedOthers = max(x.peer.askedOthers, term)
