@@ -22,6 +22,9 @@ type majority struct {
 	votedForOther spec.Set
 	mayCampaign   spec.Set // their elections are tentative until they ask for a vote, or get one
 
+	hasCampaigned bool // the leader has begun an earlier election
+	hasStrayVote  bool // without one it got a vote of an earlier term, whose line may show the term before its step
+
 	// How the trace begins.
 	leadersFirst   spec.Ref // its first line
 	firstAppended  uint64   // the index of the first entry that any leader appends
@@ -85,6 +88,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
 	m.followStart(a)
 	m.countRivals(a)
+	m.followStrayVote(a)
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
 	case !m.isReached:
@@ -112,6 +116,15 @@ func (m *majority) countRivals(a *spec.Action) {
 		m.mayCampaign.Add(a.Server)
 	default:
 		m.votedForOther.Add(a.Server)
+	}
+}
+
+// followStrayVote looks for a vote for the leader that fits none of its elections, and may belong to this one.
+func (m *majority) followStrayVote(a *spec.Action) {
+	if a.Server == m.leader {
+		m.hasCampaigned = m.hasCampaigned || a.Kind == spec.Timeout && a.After.CurrentTerm < m.term
+	} else if m.index == 0 && !m.hasCampaigned && m.showsCandidate && a.After.VotedFor == m.leader && a.After.CurrentTerm < m.term {
+		m.hasStrayVote = true
 	}
 }
 

@@ -275,8 +275,8 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog                       // a higher one is a fault before the crash too
-	if c.Role == spec.Leader && has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit { // only the crash has lowered that
+	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog                                 // a higher one is a fault before the crash too
+	if c.Role == spec.Leader && has(*c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0 { // the crash has reset that
 		return true
 	}
 	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {

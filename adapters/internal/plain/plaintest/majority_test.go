@@ -30,11 +30,16 @@ const (
 
 // TestSuspectedWin: a win without its votes is suspected only if the trace begins before the election.
 func TestSuspectedWin(t *testing.T) {
+	const bareGrant = `{"action":"HandleRequestVoteRequest","server":"b","currentTerm":2,"from":"a","voteGranted":true}` + "\n"
 	checkMajorities(t, threeVoters, []majorityCase{
 		{"the winner shows an earlier term", restarts("a", 2) + wins("a", 3), suspected},
 		{"the winner has its vote", restarts("a", 2) + grants("b", "a", 3) + wins("a", 3), unsuspected},
 		{"only another server shows an earlier term", restarts("b", 2) + wins("a", 3), unsuspected},
 		{"the winner shows no term", `{"action":"Restart","server":"a"}` + "\n" + wins("a", 3), unsuspected},
+
+		{"a grant may show the term before its step", restarts("a", 2) + bareGrant + wins("a", 3), unsuspected},
+		{"that grant has the term of its request", restarts("a", 2) + grants("b", "a", 2) + wins("a", 3), suspected},
+		{"that grant fits an earlier election", timesOut("a", 2) + bareGrant + timesOut("a", 3) + wins("a", 3), suspected},
 
 		{"an earlier term has a winner", grants("c", "b", 2) + wins("b", 2) + hears("c", "a", 3), suspected},
 		{"only a later term has a winner", grants("c", "b", 4) + wins("b", 4) + wins("a", 3), unsuspected},
