@@ -53,7 +53,8 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 && !hasEnteredBefore { // otherwise it is the effect of an earlier step
 		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
 	}
-	if d.s.leftRole != spec.UnknownRole && changed&spec.HasVote != 0 && c.VotedFor != spec.Nil && c.VotedFor == effect.VotedFor { // stepping down casts no vote
+	showsNewVote := changed&spec.HasVote != 0 && c.VotedFor != spec.Nil && c.VotedFor == effect.VotedFor
+	if showsNewVote && d.s.leftRole != spec.UnknownRole { // stepping down casts no vote
 		d.c.showsAfter |= spec.HasVote
 	}
 	if d.followsUpdate() {
@@ -275,8 +276,9 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog                                 // a higher one is a fault before the crash too
-	if c.Role == spec.Leader && has(*c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0 { // the crash has reset that
+	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
+	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
+	if c.Role == spec.Leader && followsCrash {
 		return true
 	}
 	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {

@@ -82,8 +82,8 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 // testKeptTerm takes a Timeout that is about to be read as an announcement.
 func (d *decoder) testKeptTerm(t timeoutLine) {
 	s := d.s
-	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails      // otherwise it has corrected the habit
-	endsPreVote := s.timeouts.preVoted == s.term && !d.c.hasKeptTerm() // then it should begin the election
+	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails                     // otherwise it has corrected the habit
+	endsPreVote := s.timeouts.preVoted == s.term && s.term != 0 && !d.c.hasKeptTerm() // then it should begin the election
 	showsPreVote := d.mayTimeoutBeginPreVotes() && !endsPreVote || t.hasOldRole && !d.c.WholeRun
 	if breaksHabit && !showsPreVote && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
@@ -153,7 +153,8 @@ func (s *server) hasTimedOutAsVoter() bool { return s.term != 0 && s.timeouts.af
 // well have failed to raise it.
 func (d *decoder) explainKeptTerm() {
 	s := d.s
-	goesOn := (s.timeouts.retries || s.followed == s.term) && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
+	asksUnderLeader := s.followed == s.term && s.term != 0 && d.termIsSure() // its own term may be from before the election
+	goesOn := (s.timeouts.retries || asksUnderLeader) && d.messageTerm() == s.term && (d.showsOwnWin() || d.asksForVote())
 	if d.c.hasPreVotes || !goesOn {
 		d.learnPreVotes()
 		return
