@@ -76,6 +76,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
 	mayLackLines := !d.c.WholeRun && c.LastIndex > s.end && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
+	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && cmp.Or(s.endTerm, c.LastTerm) == c.LastTerm
 	switch {
 	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
@@ -89,7 +90,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false
-	case isUnchanged && c.LastTerm == 0 && c.LastIndex > last.Index && s.led != 0 && s.led < last.Term: // it may be about to drop its own entries
+	case isUnchanged && c.LastTerm == 0 && mayDropOwnEntries: // the index alone does not show the conflict
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
