@@ -28,6 +28,8 @@ type majority struct {
 	// How the trace begins.
 	leadersFirst   spec.Ref // its first line
 	firstAppended  uint64   // the index of the first entry that any leader appends
+	firstTerm      uint64   // the first that any step shows
+	hasOlderEntry  bool     // a request of the leader shows that the committed entry is from before that term
 	showsCandidate bool     // it begins before the leader's election
 	showsTimeouts  bool     // elections have lines
 	isImplied      bool     // the line that needs the majority shows more than a win, such as a leader's request
@@ -135,6 +137,10 @@ func (m *majority) followStart(a *spec.Action) {
 	if a.Server == m.leader {
 		m.leadersFirst = cmp.Or(m.leadersFirst, a.Ref)
 	}
+	m.firstTerm = cmp.Or(m.firstTerm, a.After.CurrentTerm)
+	if msg := &a.Message; msg.From == m.leader && msg.Term == m.term && msg.LogIndex >= m.index {
+		m.hasOlderEntry = m.hasOlderEntry || msg.LogTerm != 0 && msg.LogTerm < m.firstTerm
+	}
 	m.showsTimeouts = m.showsTimeouts || campaigns
 	switch {
 	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
@@ -151,9 +157,17 @@ func (m *majority) followStart(a *spec.Action) {
 func (m *majority) mayPrecedeTrace() bool {
 	hasFewVotes := m.early.Len() > 0 && 2*(1+m.early.Len()) <= m.voters
 	isFirstElection := m.term == 1 && hasFewVotes && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
-	isInherited := m.index != 0 && m.firstAppended > m.index
+	isInherited := m.index != 0 && (m.firstAppended > m.index || m.hasOlderEntry)
 	return isInherited || !m.showsCandidate && !isFirstElection
 }
+
+// lacksOnlyAnswers reports whether a win has its votes, whose answers may have been sent or received before the first line.
+func (m *majority) lacksOnlyAnswers() bool {
+	return m.index == 0 && !m.showsCandidate && 2*(1+m.early.Len()) > m.voters
+}
+
+// showsEntry reports whether the committed entry was appended within the trace.
+func (m *majority) showsEntry() bool { return m.firstAppended != 0 && m.firstAppended <= m.index }
 
 // isCopy reports whether a step shows how far another server than the leader has copied a log.
 func (m *majority) isCopy(a *spec.Action) bool {
@@ -199,8 +213,8 @@ func (m *majority) evidence(hasGaps bool) string {
 	case m.voters == 0: // only the lines name them, and they may change
 	case 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
-	case m.index != 0 && m.leadersFirst == m.at: // the commit may be older than the trace
-	case m.index == 0 && !m.showsCandidate && 2*(1+m.early.Len()) > m.voters: // their answers may have arrived before the first line
+	case m.index != 0 && (m.leadersFirst == m.at || m.hasOlderEntry): // the commit may be older than the trace
+	case m.lacksOnlyAnswers():
 	case m.isLate() && !(hasGaps && silentSuffice):
 		return comesLate
 	}

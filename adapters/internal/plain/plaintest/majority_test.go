@@ -161,6 +161,25 @@ func TestMajorityOfACommit(t *testing.T) {
 	})
 }
 
+// TestCommitInAnExcerpt: a commit needs its copies if the entry is created within the trace.
+func TestCommitInAnExcerpt(t *testing.T) {
+	cutWin := grants("b", "a", 1) + counts("a", "c", 1) + wins("a", 1)
+	committed, answers := actionLine("AdvanceCommitIndex", "a", 1, `,"commitIndex":1`), matches("a", "b", 1, 1)+matches("a", "c", 1, 1)
+	announces := func(entryTerm int) string {
+		request := fmt.Sprintf(`,"to":"b","messageTerm":3,"prevLogIndex":1,"prevLogTerm":%d,"entries":[]`, entryTerm)
+		return timesOut("a", 3) + grants("b", "a", 3) + wins("a", 3) + actionLine("AppendEntries", "a", 3, request) +
+			actionLine("AdvanceCommitIndex", "a", 3, `,"commitIndex":1`) + matches("a", "b", 3, 1) + matches("a", "c", 3, 1)
+	}
+	checkMajorities(t, threeVoters, []majorityCase{
+		{"the copies follow the commit", cutWin + appends("a", 1, 1) + committed + answers, comesLate},
+		{"the copies come in time", cutWin + appends("a", 1, 1) + answers + committed, unsuspected},
+		{"the entry may be older than the win", cutWin + committed + answers, unsuspected},
+
+		{"the entry is of a term before the trace", announces(2), unsuspected},
+		{"it is of the leader's term", announces(3), comesLate},
+	})
+}
+
 type majorityCase struct{ name, lines, want string }
 
 func checkMajorities(t *testing.T, header string, cases []majorityCase) {
