@@ -47,11 +47,16 @@ func (c *Checker) judge(t *trial, a *spec.Action) {
 		if found.About == hidden.ImpossibleLog && !f.Open {
 			t.impossibleLogAt = f.Ref
 		}
-		t.faulty.Add(f.Server)
-		t.strongestFinding = max(t.strongestFinding, f.strength)
 		t.lines.signs.beginnings.noteFinding(&t.lines.writer(a.Server).beginning)
-		c.undecided = true
+		c.noteFaulty(t, f)
 	}
+}
+
+// noteFaulty remembers that a server has had a finding.
+func (c *Checker) noteFaulty(t *trial, f *Finding) {
+	t.faulty.Add(f.Server)
+	t.strongestFinding = max(t.strongestFinding, f.strength)
+	c.undecided = true
 }
 
 // restsOnImpossibleLog reports whether a breach may be untrue, because an earlier line has a log that breaks Log Matching. The machine

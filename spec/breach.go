@@ -20,7 +20,7 @@ type Breach struct {
 	Step    string // the specification's step, "HandleRequestVoteRequest(4 ← 3, term 2)"
 	Before  string // the acting server before the step, "server 4: Follower  term 2  votedFor 2  log 5@1  commit 5"
 
-	// Why lists the lines that together prove the breach, oldest first. It always ends with the line at Ref.
+	// Why lists the lines that together prove the breach, oldest first. It always ends with the line at Ref, even after a later one.
 	Why []Evidence
 
 	// Line is the text of the line at Ref, if the breach is reported after later lines were read; otherwise nil.

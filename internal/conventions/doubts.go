@@ -19,12 +19,19 @@ func Raise(r *Recording, d Doubt) {
 	}
 }
 
-// MoveDoubts gives the doubts of the last line its place among the lines of all files. A decoder knows only the place in its own file.
+// MoveDoubts gives the doubts and excuses of the last line its place among the lines of all files. A decoder knows only the place in its own file.
 func MoveDoubts(r *Recording, line uint64) {
 	for i := range r.doubts {
-		if d := &r.doubts[i]; !d.isMoved {
-			d.Line, d.isMoved = line, true
-		}
+		r.doubts[i].move(line)
+	}
+	for i := range r.excuses {
+		r.excuses[i].move(line)
+	}
+}
+
+func (d *Doubt) move(line uint64) {
+	if !d.isMoved {
+		d.Line, d.isMoved = line, true
 	}
 }
 

@@ -19,7 +19,9 @@ type Recording struct {
 	reader         any                  `state:"-"`
 
 	commitMayFall bool
-	doubts        []Doubt // those that are open
+	doubts        []Doubt  // those that are open
+	excuses       []Excuse // those that no line has refuted
+	refuted       []Excuse `state:"-"` // by the current line
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.

@@ -1,15 +1,16 @@
 package plain
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // This file does for the log what effects.go does for the other variables. A server that acknowledges an entry beside a log without it
-// has either written the line before the entry, or never writes the entry. Its next step decides which.
+// has either written the line before the entry, or never writes the entry. Its next step decides which. In a whole run, so does
+// any later line of that action which shows the log after its write.
 
 // acknowledgement is a server's yes to the entries of a leader.
 type acknowledgement struct {
@@ -18,12 +19,6 @@ type acknowledgement struct {
 	end  uint64     // of the log on that line
 
 	isShown bool // a later line has had the entry
-}
-
-// lacks reports whether the log in c cannot have an entry.
-func lacks(c spec.State, e spec.Entry) bool {
-	termsDiffer := c.LastTerm != 0 && e.Term != 0 && c.LastTerm != e.Term
-	return c.LastIndex < e.Index || termsDiffer && (c.LastIndex == e.Index || c.LastTerm < e.Term)
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
@@ -40,16 +35,36 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	if isOverstated || lacks(shown, spec.Entry{Index: m.LogIndex, Term: m.LogTerm}) { // that is a fault before the step as well
 		return
 	}
+	isMissing := d.misses(shown, last)
+	writesUpToEnd := !isMissing && m.LogIndex < last.Index && last.Index == shown.LastIndex
 	switch {
+	case writesUpToEnd && d.hasExcuse(d.l.title) && d.hasNewEntries(shown):
+		d.refute(d.l.title, fmt.Sprintf("has its new entries on this line, so %s shows the log after its step", d.l.title))
+		d.noteLateLog()
 	case !d.showsEarlyLog(shown, last):
 	case m.Has&spec.MsgEntries != 0 && m.Entries == 0: // a heartbeat leaves the log as it is, so the answer must fit that
 		d.observeBefore(c, 0)
 	default:
 		d.observeBefore(c, logEnd)
-		if lacks(shown, last) {
+		if isMissing {
 			d.s.unwritten = acknowledgement{term: m.Term, last: last, end: shown.LastIndex}
+			d.excuseUnwritten(x.peer)
 		}
 	}
+}
+
+// excuseUnwritten keeps the first acknowledgement of an action whose log lacks the entry.
+func (d *decoder) excuseUnwritten(leader *server) {
+	if !d.c.WholeRun || d.hasExcuse(d.l.title) {
+		return
+	}
+	ack := d.s.unwritten
+	own := fmt.Sprintf("ends at %d", ack.end)
+	if ack.end >= ack.last.Index {
+		own = "has an entry of another term there"
+	}
+	d.addExcuse(d.l.title, conventions.UnwrittenEntry, fmt.Sprintf("server %s told leader %s of term %d that it holds the log up to %d; its own %s",
+		d.c.NameOf(d.s.id), d.c.NameOf(leader.id), ack.term, ack.last.Index, own))
 }
 
 // takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
@@ -75,18 +90,16 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
-	mayLackLines := !d.c.WholeRun && c.LastIndex > s.end && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
+	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach // which may have removed the rest
+	mayLackLines := !d.c.WholeRun && (c.LastIndex > s.end || endsAtLastWrite) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
-	isUnchanged := c.LastIndex == s.end && cmp.Or(s.endTerm, c.LastTerm) == c.LastTerm
+	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
 	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
 		return false
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore: // handlers show their effects
 		return false
-	case u.showsBefore&spec.HasLastIndex != 0 && c.LastIndex == last.Index && d.hasNewEntries(c):
-		d.raise("late log", fmt.Sprintf("this %s shows the log after its step, so an earlier one has acknowledged an entry without writing it", d.l.title))
-		return false
-	case lacks(c, last) && (isUnchanged || mayHaveNoOp || mayLackLines):
+	case d.misses(c, last) && (isUnchanged || mayHaveNoOp || mayLackLines):
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false
@@ -95,20 +108,17 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
 		if c.LastIndex > s.end && c.LastIndex >= last.Index && (s.hasTerm || d.c.WholeRun) {
-			u.showsAfter |= spec.HasLastIndex
-			d.c.showsAfter |= spec.HasLastIndex
+			d.noteLateLog()
 		}
 		return false
 	}
 	return true
 }
 
-// hasNewEntries reports whether the log in c has entries that no earlier step of a whole run can have brought.
-func (d *decoder) hasNewEntries(c spec.State) bool {
-	s := d.s
-	isLonger := s.led == 0 && c.LastIndex > max(s.end, s.longest) // a leader may append without a line
-	isOfNewLeader := c.LastTerm > max(s.led, s.followed, s.endTerm)
-	return d.c.WholeRun && (isLonger || isOfNewLeader)
+// noteLateLog learns that the current action shows the log from after its step.
+func (d *decoder) noteLateLog() {
+	d.use.showsAfter |= spec.HasLastIndex
+	d.c.showsAfter |= spec.HasLastIndex
 }
 
 // observeBefore moves some variables from the state c of a line into a step before it.

@@ -21,11 +21,23 @@ func (d *decoder) takeOwnVote(h *header.Header) {
 	}
 }
 
-// learnOwnVote records whether Timeout votes. If it does, an earlier doubt stands.
+// learnOwnVote records whether Timeout votes. If it does, an earlier doubt stands, or becomes a finding.
 func (d *decoder) learnOwnVote(isCast bool) {
 	d.learn(conventions.SelfVote, isCast)
-	if !isCast {
+	if isCast {
+		d.refute(conventions.SelfVote.String(), "has its own vote without a line for it, so Timeout casts that vote")
+	} else {
 		conventions.Settle(&d.c.Recording, conventions.SelfVote.String())
+	}
+}
+
+// excuseRivalVote keeps the first vote m of a whole run that is legal only if Timeout casts no vote.
+func (d *decoder) excuseRivalVote(m spec.Message) {
+	s, about := d.s, conventions.SelfVote.String()
+	isForRival := m.To != s.id && s.stood == m.Term && s.hasCampaignedIn(m.Term)
+	if isForRival && d.isAction() && d.guesses == nil && d.isOwnVoteOpen() && !d.hasExcuse(about) {
+		d.addExcuse(about, conventions.RivalVote, fmt.Sprintf("server %s granted its vote to %s in term %d; it had already voted for itself, as a candidate",
+			d.c.NameOf(s.id), d.c.NameOf(m.To), m.Term))
 	}
 }
 
