@@ -30,6 +30,7 @@ type majority struct {
 	firstAppended  uint64   // the index of the first entry that any leader appends
 	firstTerm      uint64   // the first that any step shows
 	hasOlderEntry  bool     // a request of the leader shows that the committed entry is from before that term
+	advances       bool     // a line shows that the leader has not begun its term with that commit index
 	showsCandidate bool     // it begins before the leader's election
 	showsTimeouts  bool     // elections have lines
 	isImplied      bool     // the line that needs the majority shows more than a win, such as a leader's request
@@ -89,6 +90,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	m.isReached = m.isReached || a.Ref == m.at
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
 	m.followStart(a)
+	m.followCommit(a)
 	m.countRivals(a)
 	m.followStrayVote(a)
 	switch s := m.supporter(a); {
@@ -137,10 +139,6 @@ func (m *majority) followStart(a *spec.Action) {
 	if a.Server == m.leader {
 		m.leadersFirst = cmp.Or(m.leadersFirst, a.Ref)
 	}
-	m.firstTerm = cmp.Or(m.firstTerm, a.After.CurrentTerm)
-	if msg := &a.Message; msg.From == m.leader && msg.Term == m.term && msg.LogIndex >= m.index {
-		m.hasOlderEntry = m.hasOlderEntry || msg.LogTerm != 0 && msg.LogTerm < m.firstTerm
-	}
 	m.showsTimeouts = m.showsTimeouts || campaigns
 	switch {
 	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
@@ -153,11 +151,27 @@ func (m *majority) followStart(a *spec.Action) {
 	}
 }
 
+// followCommit looks for signs of whether the entry was committed before the trace.
+func (m *majority) followCommit(a *spec.Action) {
+	msg, c := &a.Message, &a.After
+	m.firstTerm = cmp.Or(m.firstTerm, c.CurrentTerm)
+	if msg.From == m.leader && msg.Term == m.term {
+		m.hasOlderEntry = m.hasOlderEntry || msg.LogIndex >= m.index && msg.LogTerm != 0 && msg.LogTerm < m.firstTerm
+		m.advances = m.advances || msg.Has&spec.MsgCommit != 0 && msg.Commit < m.index
+	}
+	if a.Server == m.leader {
+		showsLess := c.Has&spec.HasCommit != 0 && c.CommitIndex < m.index && !m.isReached
+		m.advances = m.advances || showsLess || a.Ref == m.at && a.Kind == spec.AdvanceCommitIndex
+	}
+}
+
+func (m *majority) mayInheritCommit() bool { return m.hasOlderEntry && !m.advances }
+
 // mayPrecedeTrace reports whether the majority may have been reached before the first line, as in an excerpt.
 func (m *majority) mayPrecedeTrace() bool {
 	hasFewVotes := m.early.Len() > 0 && 2*(1+m.early.Len()) <= m.voters
 	isFirstElection := m.term == 1 && hasFewVotes && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
-	isInherited := m.index != 0 && (m.firstAppended > m.index || m.hasOlderEntry)
+	isInherited := m.index != 0 && (m.firstAppended > m.index || m.mayInheritCommit())
 	return isInherited || !m.showsCandidate && !isFirstElection
 }
 
@@ -213,7 +227,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	case m.voters == 0: // only the lines name them, and they may change
 	case 2*(m.voters-m.votedForOther.Len()) <= m.voters:
 		return "too many of the others have voted for another candidate"
-	case m.index != 0 && (m.leadersFirst == m.at || m.hasOlderEntry): // the commit may be older than the trace
+	case m.index != 0 && (m.leadersFirst == m.at || m.mayInheritCommit()): // the commit may be older than the trace
 	case m.lacksOnlyAnswers():
 	case m.isLate() && !(hasGaps && silentSuffice):
 		return comesLate

@@ -165,18 +165,23 @@ func TestMajorityOfACommit(t *testing.T) {
 func TestCommitInAnExcerpt(t *testing.T) {
 	cutWin := grants("b", "a", 1) + counts("a", "c", 1) + wins("a", 1)
 	committed, answers := actionLine("AdvanceCommitIndex", "a", 1, `,"commitIndex":1`), matches("a", "b", 1, 1)+matches("a", "c", 1, 1)
-	announces := func(entryTerm int) string {
-		request := fmt.Sprintf(`,"to":"b","messageTerm":3,"prevLogIndex":1,"prevLogTerm":%d,"entries":[]`, entryTerm)
-		return timesOut("a", 3) + grants("b", "a", 3) + wins("a", 3) + actionLine("AppendEntries", "a", 3, request) +
-			actionLine("AdvanceCommitIndex", "a", 3, `,"commitIndex":1`) + matches("a", "b", 3, 1) + matches("a", "c", 3, 1)
+	elected := timesOut("a", 3) + grants("b", "a", 3) + wins("a", 3)
+	const yes = `,"to":"a","messageTerm":3,"success":true,"matchIndex":1`
+	late := actionLine("RespondAppendEntries", "b", 3, yes) + actionLine("RespondAppendEntries", "c", 3, yes)
+	tells := func(entryTerm, commit int) string {
+		const request = `,"from":"a","messageTerm":3,"prevLogIndex":1,"prevLogTerm":%d,"entries":[],"leaderCommit":%d,"success":false`
+		return strings.Repeat(actionLine("HandleAppendEntriesRequest", "b", 3, fmt.Sprintf(request, entryTerm, commit)), 2)
 	}
 	checkMajorities(t, threeVoters, []majorityCase{
 		{"the copies follow the commit", cutWin + appends("a", 1, 1) + committed + answers, comesLate},
 		{"the copies come in time", cutWin + appends("a", 1, 1) + answers + committed, unsuspected},
 		{"the entry may be older than the win", cutWin + committed + answers, unsuspected},
 
-		{"the entry is of a term before the trace", announces(2), unsuspected},
-		{"it is of the leader's term", announces(3), comesLate},
+		{"the entry is of a term before the trace", elected + tells(2, 1) + late, unsuspected},
+		{"the trace begins in that term", restarts("c", 2) + elected + tells(2, 1) + late, comesLate},
+		{"a request shows it uncommitted", elected + tells(2, 0) + tells(2, 1) + late, comesLate},
+		{"a state shows it uncommitted", elected + actionLine("Observe", "a", 3, `,"commitIndex":0`) + tells(2, 1) + late, comesLate},
+		{"its commit has a line", elected + actionLine("AdvanceCommitIndex", "a", 3, `,"commitIndex":1`) + tells(2, 1) + late, comesLate},
 	})
 }
 
