@@ -18,7 +18,8 @@ type acknowledgement struct {
 	last spec.Entry // its term is 0 if the line does not show it
 	end  uint64     // of the log on that line
 
-	isShown bool // a later line has had the entry
+	isShown   bool   // a later line has had the entry
+	excusedAs string // its action, if that has kept this line as its excuse, and the server has not crashed since
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
@@ -36,9 +37,8 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 		return
 	}
 	isMissing := d.misses(shown, last)
-	writesUpToEnd := !isMissing && m.LogIndex < last.Index && last.Index == shown.LastIndex
 	switch {
-	case writesUpToEnd && d.hasExcuse(d.l.title) && d.hasNewEntries(shown):
+	case !isMissing && d.showsWrite(shown, last):
 		d.refute(d.l.title, fmt.Sprintf("has its new entries on this line, so %s shows the log after its step", d.l.title))
 		d.noteLateLog()
 	case !d.showsEarlyLog(shown, last):
@@ -58,7 +58,8 @@ func (d *decoder) excuseUnwritten(leader *server) {
 	if !d.c.WholeRun || d.hasExcuse(d.l.title) {
 		return
 	}
-	ack := d.s.unwritten
+	ack := &d.s.unwritten
+	ack.excusedAs = d.l.title
 	own := fmt.Sprintf("ends at %d", ack.end)
 	if ack.end >= ack.last.Index {
 		own = "has an entry of another term there"
@@ -90,7 +91,7 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
-	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach // which may have removed the rest
+	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach                           // which may have removed the rest
 	mayLackLines := !d.c.WholeRun && (c.LastIndex > s.end || endsAtLastWrite) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
@@ -107,7 +108,8 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
-		if c.LastIndex > s.end && c.LastIndex >= last.Index && (s.hasTerm || d.c.WholeRun) {
+		knowsLogBefore := d.c.WholeRun || s.writes.endShownIn != 0 || s.hasTerm && last.Term == s.term // an excerpt may begin with older entries
+		if c.LastIndex > s.end && c.LastIndex >= last.Index && knowsLogBefore && !d.writesNothing(last) {
 			d.noteLateLog()
 		}
 		return false
@@ -144,11 +146,18 @@ func (d *decoder) testUnwritten(c spec.State) {
 	crashes := e.Step.Topic() == names.OfProcess
 	beginsStep := e.Receives || e.Step == names.Timeout || crashes // another line may be part of the step that writes
 	isLaterTerm := max(s.term, d.l.number[names.OwnTerm]) > ack.term
+	isNeverWritten := !isLaterTerm && !ack.isShown && c.LastIndex == ack.end
+	if crashes {
+		s.unwritten.excusedAs = ""
+	}
 	switch {
 	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
 		s.unwritten = acknowledgement{}
 	case !beginsStep || !has(c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it
+		s.unwritten = acknowledgement{}
+	case lacks(c, ack.last) && isNeverWritten && d.hasExcuse(s.unwritten.excusedAs):
+		d.refute(ack.excusedAs, fmt.Sprintf("still lacks entry %d at a later step", ack.last.Index))
 		s.unwritten = acknowledgement{}
 	case lacks(c, ack.last):
 		d.raise("unwritten", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log lacks that entry at a later step",

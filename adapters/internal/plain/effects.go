@@ -210,6 +210,9 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them
 		unusual &= spec.HasTerm
 	}
+	if d.sharesHabit(early) {
+		unusual = 0
+	}
 	allPrecede := u.showsStateBefore || d.c.logsEarly && d.c.showsAfter == 0
 	if l.event.IsMessage() && !allPrecede { // to acknowledge an entry without writing it is a common fault
 		unusual |= early & spec.HasLastIndex
@@ -234,6 +237,19 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	}
 }
 
+// sharesHabit reports whether another action of the same kind has shown an early term or vote. A program tends to write all its handlers
+// alike, and all its other actions. early has the variables that precede the current step.
+func (d *decoder) sharesHabit(early spec.StateFields) bool {
+	first := &d.c.earlyAction
+	if d.l.event.IsMessage() {
+		first = &d.c.earlyHandler
+	}
+	if *first == "" && early&(spec.HasTerm|spec.HasVote) != 0 {
+		*first = d.l.title
+	}
+	return *first != "" && *first != d.l.title
+}
+
 const wholeState = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit | spec.HasLastIndex
 
 // confirmEffect settles the doubt about the early values of a server, if c is a state of a later line and has other ones. The doubt
@@ -242,6 +258,7 @@ func (d *decoder) confirmEffect(c spec.State) {
 	early := &d.s.early
 	switch {
 	case early.Has == 0 || d.hasEarlyValues:
+	case early.Has&^logEnd == 0 && !has(c, spec.HasLastIndex): // a new term alone says nothing about the log
 	case c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) != 0:
 		if !d.hasSameEffect(early) {
 			conventions.Settle(&d.c.Recording, early.title)
@@ -277,7 +294,7 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
 	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
-	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
+	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit
 	if c.Role == spec.Leader && followsCrash {
 		return true
 	}

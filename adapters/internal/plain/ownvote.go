@@ -24,10 +24,13 @@ func (d *decoder) takeOwnVote(h *header.Header) {
 // learnOwnVote records whether Timeout votes. If it does, an earlier doubt stands, or becomes a finding.
 func (d *decoder) learnOwnVote(isCast bool) {
 	d.learn(conventions.SelfVote, isCast)
-	if isCast {
-		d.refute(conventions.SelfVote.String(), "has its own vote without a line for it, so Timeout casts that vote")
-	} else {
+	s := d.s
+	mayHaveVotedLater := s.role == spec.Leader && (s.vote == s.id || s.granted.to == s.id) // on the line that has shown its vote
+	switch {
+	case !isCast:
 		conventions.Settle(&d.c.Recording, conventions.SelfVote.String())
+	case !mayHaveVotedLater:
+		d.refute(conventions.SelfVote.String(), "has its own vote without asking itself, so Timeout casts that vote")
 	}
 }
 

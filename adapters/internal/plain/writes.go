@@ -13,13 +13,17 @@ import (
 
 // writes bounds the entries that leaders have brought a server.
 type writes struct {
-	term     uint64 // the last one in which it may have taken any
-	reach    uint64 // the highest index of the requests that it has accepted in that term; [spec.Any] if no line shows that
-	isUnread bool   // since the last of them, another step may have written entries, such as a snapshot
+	term        uint64 // the last one in which it may have taken any
+	reach       uint64 // the highest index of the requests that it has accepted in that term; [spec.Any] if no line shows that
+	end         uint64 // of its log, as shown up to the last of them
+	hasSnapshot bool   // one may have brought entries since
+
+	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
+	endShownIn   uint64 // the last term in which a line has shown the end of the log
 }
 
-// accept takes the answer m to a request, which is the zero message if no line has shown all of it.
-func (w *writes) accept(m, request spec.Message) {
+// accept takes the answer m to a request, which is the zero message if no line has shown all of it. end is that of the log.
+func (w *writes) accept(m, request spec.Message, end uint64) {
 	if m.Type == spec.HeartbeatResponse || request.Type != spec.NoMessage && request.Entries == 0 {
 		return
 	}
@@ -27,9 +31,10 @@ func (w *writes) accept(m, request spec.Message) {
 		m.Match = spec.Any
 	}
 	if m.Term > w.term {
-		*w = writes{term: m.Term}
+		w.term, w.reach = m.Term, 0
 	}
-	w.reach, w.isUnread = max(w.reach, m.Match, request.LogIndex+request.Entries), false
+	w.reach = max(w.reach, m.Match, request.LogIndex+request.Entries)
+	w.end, w.hasSnapshot = end, false
 }
 
 // lacks reports whether the log in c cannot have an entry.
@@ -48,18 +53,32 @@ func (d *decoder) misses(c spec.State, e spec.Entry) bool {
 		i, isListed := slices.BinarySearchFunc(s.log, e, func(a, b spec.Entry) int { return cmp.Compare(a.Index, b.Index) })
 		return isListed && lacks(spec.State{LastIndex: e.Index, LastTerm: s.log[i].Term}, e)
 	}
-	return d.isNewTerm(e.Term) && c.LastTerm == 0 && c.LastIndex > e.Index // the write would have removed the rest
+	hasOnlyOlderEntries := d.isNewTerm(e.Term) && s.writes.unansweredIn < e.Term && s.led != 0
+	return hasOnlyOlderEntries && c.LastTerm == 0 && c.LastIndex > e.Index // the write would have removed the rest
 }
 
-// isNewTerm reports whether no earlier step can have given the current server an entry of a term.
+// isNewTerm reports whether no earlier answer, leadership or snapshot can have given the current server an entry of a term.
 func (d *decoder) isNewTerm(term uint64) bool {
 	s := d.s
-	return d.c.WholeRun && d.c.isReadFromStart && !s.writes.isUnread && term > max(s.led, s.writes.term, s.endTerm)
+	return d.c.WholeRun && d.c.isReadFromStart && !s.writes.hasSnapshot && term > max(s.led, s.writes.term)
 }
 
-// hasNewEntries reports whether the log in c has entries that no earlier step of a whole run can have brought.
-func (d *decoder) hasNewEntries(c spec.State) bool {
-	s := d.s
-	knowsEnd := s.led <= s.followed && !s.writes.isUnread // a leader may append without a line
-	return knowsEnd && c.LastIndex > max(s.end, s.writes.reach) || d.isNewTerm(c.LastTerm)
+// showsWrite reports whether the log in c must be from after the write up to an entry, which it does not miss. Only a whole run proves that.
+func (d *decoder) showsWrite(c spec.State, last spec.Entry) bool {
+	s, w := d.s, d.s.writes
+	if !d.c.WholeRun || d.writesNothing(last) {
+		return false
+	}
+	before, knowsEnd := w.end, !w.hasSnapshot
+	if s.led >= max(w.term, 1) || !d.c.isReadFromStart { // a leader may append without a line
+		before, knowsEnd = s.end, knowsEnd && s.led < w.endShownIn
+	}
+	hasGrown := knowsEnd && last.Index > max(before, w.reach)
+	hasDroppedOwnEntries := s.led > w.term && d.isNewTerm(last.Term) && c.LastIndex < s.end
+	return hasGrown || c.LastIndex == last.Index && (hasDroppedOwnEntries || d.isNewTerm(c.LastTerm))
+}
+
+// writesNothing reports whether the current line has no entries between its prevLogIndex and the last one that it accepts.
+func (d *decoder) writesNothing(last spec.Entry) bool {
+	return last.Index == 0 || d.l.has(names.PrevIndex) && d.position(names.PrevIndex) >= last.Index
 }
