@@ -19,11 +19,17 @@ const (
 	fineBits   = 16
 )
 
+// coarseHash ignores the top three bits of the last byte. A sample that hangs over the end of a keyword may have any byte there, and so
+// opens 32 places in the mesh, not 256.
+func coarseHash(sample uint32) uint32 {
+	return sample * (hashFactor << 3 & math.MaxUint32) >> (32 - coarseBits)
+}
+
 func fineHash(x uint64) uint64 { return x * 0x9e3779b97f4a7c15 >> (64 - fineBits) }
 
 // add lets a sample pass if the given text follows it.
 func (s *sieve) add(sample uint32, follows []byte) {
-	s.coarse[hash(sample, coarseBits)] = 1
+	s.coarse[coarseHash(sample)] = 1
 	known := uint64(sample)
 	if len(follows) >= pieceSize {
 		known |= uint64(binary.LittleEndian.Uint32(follows)) << 32
@@ -70,7 +76,7 @@ func (s *sieve) sift(text []byte, from, stride int) (passed uint64) {
 // here takes as long as all the rest.
 func (s *sieve) passes(text unsafe.Pointer, i int, bits uint32) uint64 {
 	sample := (*[pieceSize]byte)(unsafe.Add(text, i))
-	return uint64(s.coarse[hash(binary.LittleEndian.Uint32(sample[:])&bits, coarseBits)])
+	return uint64(s.coarse[coarseHash(binary.LittleEndian.Uint32(sample[:])&bits)])
 }
 
 // confirms reports whether the sample at i passes the fine mesh, alone or with the bytes that follow it.
