@@ -1,6 +1,7 @@
 package etcdserver
 
 import (
+	"bytes"
 	"regexp"
 	"strconv"
 
@@ -13,6 +14,7 @@ import (
 // an action has nothing to check.
 type row struct {
 	key      []byte
+	except   []byte // a longer text around the key, which the pattern never matches; mostly nil
 	pattern  lazy.Regexp
 	keyIsAll bool   // the pattern asks for nothing else
 	why      string // the reason for ignoring a line without an action
@@ -30,6 +32,20 @@ func (r *row) score() int {
 		return 30
 	}
 	return 70
+}
+
+// unless spares the pattern a common text that it cannot match. A search that fails is slow, since it starts again at every byte.
+func (r row) unless(text string) row {
+	r.except = []byte(text)
+	return r
+}
+
+// hasKey reports whether a text has the key of the row, other than as a part of r.except.
+func (r *row) hasKey(text []byte) bool {
+	if r.except == nil {
+		return bytes.Contains(text, r.key)
+	}
+	return bytes.Count(text, r.key) > bytes.Count(text, r.except)
 }
 
 // id matches a member id in hexadecimal.
@@ -67,7 +83,8 @@ var rows = []row{
 	noted("no leader at term", "no leader", id+` no leader at term \d+; dropping`, dropsRequests),
 	noted("with lower term from", "an old message", id+` \[term: \d+\] ignored a Msg(?:App|Heartbeat|Snap) message with lower term from `+id+` \[term: (\d+)\]`, hearsOldLeader),
 	noted("lease is not expired", "a vote that was refused", id+` \[logterm: \d+, index: \d+, vote: [0-9a-f]+\] ignored (?:MsgVote|MsgPreVote) from `+id+` .*at term (\d+): lease`, hearsLeader),
-	noted(" vote rejections", "tally of votes", id+` (?:\[quorum:\d+\] )?has received (\d+) (?:\w+ )?votes and ([1-9]\d*) vote rejections`, isRefused),
+	noted(" vote rejections", "tally of votes", id+` (?:\[quorum:\d+\] )?has received (\d+) (?:\w+ )?votes and ([1-9]\d*) vote rejections`, isRefused).
+		unless(" 0 vote rejections"),
 	noted("quorum is not active", "quorum is not active", id+` stepped down to follower since quorum`, losesQuorum),
 	noted("to transfer leadership to", "leadership transfer", id+` \[term:? \d+\] starts to transfer leadership to `+id, handsOver),
 	noted("received MsgTimeoutNow from", "leadership transfer", id+` \[term:? \d+\] received MsgTimeoutNow from `+id, askedToLead),
