@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -131,7 +132,7 @@ func (l *line) appendOrigin(key []byte) []byte {
 func appendOuter(key, outer []byte) []byte {
 	for len(outer) > 0 {
 		var word []byte
-		if at := bytes.IndexAny(outer, " \t"); at >= 0 {
+		if at := slices.IndexFunc(outer, func(c byte) bool { return c == ' ' || c == '\t' }); at >= 0 {
 			word, outer = outer[:at], outer[at+1:]
 		} else {
 			word, outer = outer, nil
@@ -155,8 +156,16 @@ func timeWord(w []byte) bool {
 	if w[0] == '[' || w[0] == '(' || w[0] == '<' {
 		w = w[1:]
 	}
-	return len(w) > 0 && w[0] >= '0' && w[0] <= '9' && bytes.Trim(w, "0123456789:.,-/+TZ])>") == nil
+	return len(w) > 0 && w[0] >= '0' && w[0] <= '9' && !slices.ContainsFunc(w, func(c byte) bool { return !inStamps[c] })
 }
+
+// inStamps has the bytes that a time stamp in digits may have, with its closing bracket.
+var inStamps = func() (set [256]bool) {
+	for _, c := range "0123456789:.,-/+TZ])>" {
+		set[c] = true
+	}
+	return set
+}()
 
 // exported reports whether the line is a value in a record of JSON or CSV, or has a time that other text sticks to. The
 // text before it is then no name of a server, and nothing says which server wrote it.
