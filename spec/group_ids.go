@@ -92,9 +92,12 @@ func (s Set) one() (id ID, ok bool) {
 
 // Members returns the servers of s in ascending order.
 func (s Set) Members() (ids []ID) {
-	for id := range 64 + 8*len(s.high) {
-		if s.Has(ID(id)) {
-			ids = append(ids, ID(id))
+	for low := s.low; low != 0; low &= low - 1 {
+		ids = append(ids, ID(bits.TrailingZeros64(low)))
+	}
+	for bit := range 8 * len(s.high) {
+		if s.high[bit/8]&(1<<(bit%8)) != 0 {
+			ids = append(ids, ID(64+bit))
 		}
 	}
 	return ids
