@@ -18,7 +18,7 @@ var wordsOfStarts = []string{"start", "boot", "init", "load", "begin"}
 
 // isMarkedAsRestart reports whether a state has "event":"restart", or another sure name for that.
 func (r *stateReader) isMarkedAsRestart() bool {
-	for _, label := range r.labels {
+	for _, label := range &r.labels {
 		if label == "" {
 			continue
 		}
