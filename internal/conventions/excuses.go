@@ -29,17 +29,22 @@ func HasExcuse(r *Recording, about string) bool {
 	return slices.ContainsFunc(r.excuses, func(e Excuse) bool { return e.About == about })
 }
 
-// AddExcuse remembers a line until [Refute] is called for its habit.
-func AddExcuse(r *Recording, e Excuse) { r.excuses = append(r.excuses, e) }
+// AddExcuse remembers a line until [Refute] is called for its habit. It replaces an earlier line with that habit.
+func AddExcuse(r *Recording, e Excuse) {
+	r.excuses = append(slices.DeleteFunc(r.excuses, func(old Excuse) bool { return old.About == e.About }), e)
+}
 
-// Refute says how the current line disproves a habit. The finding for its excuse takes the place of the doubt about it.
+// Refute says how the current line disproves a habit. The finding for the excused line takes the place of any doubt about it.
 func Refute(r *Recording, about, refutation string) {
-	if i := slices.IndexFunc(r.excuses, func(e Excuse) bool { return e.About == about }); i >= 0 {
-		r.excuses[i].Refutation = refutation
-		r.refuted = append(r.refuted, r.excuses[i])
-		r.excuses = slices.Delete(r.excuses, i, i+1)
-		Settle(r, about)
+	i := slices.IndexFunc(r.excuses, func(e Excuse) bool { return e.About == about })
+	if i < 0 {
+		return
 	}
+	refuted := r.excuses[i]
+	refuted.Refutation = refutation
+	r.refuted = append(r.refuted, refuted)
+	r.excuses = slices.DeleteFunc(r.excuses, func(e Excuse) bool { return e.Line == refuted.Line }) // a line may need several
+	r.doubts = slices.DeleteFunc(r.doubts, func(d Doubt) bool { return d.Line == refuted.Line })
 }
 
 // TakeRefuted returns the excuses that were refuted since its last call.

@@ -17,6 +17,7 @@ import (
 // beginElections adds the announced elections that the current line needs.
 func (d *decoder) beginElections() {
 	l, own := d.l, d.s
+	l.pre = l.pre || d.asksBeforeTerm()
 	d.confirmFirstTimeout()
 	d.notePreVote()
 	if l.event.Step == names.BecomePreCandidate { // its term may be the one that it asks about
@@ -49,6 +50,13 @@ func (d *decoder) beginElections() {
 	d.proveOwnCampaign(term)
 	d.followAnnouncer(term)
 	d.beginTerm(term)
+}
+
+// asksBeforeTerm reports whether a server asks for votes in the term that it has only announced, as in a pre-vote. A whole run must mark that.
+func (d *decoder) asksBeforeTerm() bool {
+	l, s := d.l, d.s
+	staysBehind := s.hasAnnounced(l.number[names.MessageTerm]) && l.has(names.OwnTerm) && l.number[names.OwnTerm] == s.term
+	return staysBehind && !d.c.WholeRun && !s.timeouts.mayHaveBegun && l.role != spec.Candidate && d.asksForVote()
 }
 
 // isLateElection reports whether a new event is the line of an election that we have already added, since an earlier line needed it.

@@ -9,7 +9,7 @@ import (
 )
 
 // This file does for the log what effects.go does for the other variables. A server that acknowledges an entry beside a log without it
-// has either written the line before the entry, or never writes the entry. Its next step decides which. In a whole run, so does
+// has either written the line before the entry, or never writes the entry. Its next step decides which. If no line is missing, so does
 // any later line of that action which shows the log after its write.
 
 // acknowledgement is a server's yes to the entries of a leader.
@@ -18,8 +18,8 @@ type acknowledgement struct {
 	last spec.Entry // its term is 0 if the line does not show it
 	end  uint64     // of the log on that line
 
-	isShown   bool   // a later line has had the entry
-	excusedAs string // its action, if that has kept this line as its excuse, and the server has not crashed since
+	isShown    bool // a later line has had the entry
+	hasCrashed bool // since then
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
@@ -53,19 +53,23 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	}
 }
 
-// excuseUnwritten keeps the first acknowledgement of an action whose log lacks the entry.
+// excuseUnwritten keeps an acknowledgement whose log lacks the entry. That is legal only if its server goes on to write the entry, and if
+// its action always precedes the write.
 func (d *decoder) excuseUnwritten(leader *server) {
-	if !d.c.WholeRun || d.hasExcuse(d.l.title) {
+	if !d.c.Complete { // a missing line could explain any refutation
 		return
 	}
-	ack := &d.s.unwritten
-	ack.excusedAs = d.l.title
+	ack := d.s.unwritten
 	own := fmt.Sprintf("ends at %d", ack.end)
 	if ack.end >= ack.last.Index {
 		own = "has an entry of another term there"
 	}
-	d.addExcuse(d.l.title, conventions.UnwrittenEntry, fmt.Sprintf("server %s told leader %s of term %d that it holds the log up to %d; its own %s",
-		d.c.NameOf(d.s.id), d.c.NameOf(leader.id), ack.term, ack.last.Index, own))
+	why := fmt.Sprintf("server %s told leader %s of term %d that it holds the log up to %d; its own %s",
+		d.c.NameOf(d.s.id), d.c.NameOf(leader.id), ack.term, ack.last.Index, own)
+	d.addExcuse(d.ownAction("write"), conventions.UnwrittenEntry, why)
+	if !d.hasExcuse(d.l.title) {
+		d.addExcuse(d.l.title, conventions.UnwrittenEntry, why)
+	}
 }
 
 // takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
@@ -146,18 +150,15 @@ func (d *decoder) testUnwritten(c spec.State) {
 	crashes := e.Step.Topic() == names.OfProcess
 	beginsStep := e.Receives || e.Step == names.Timeout || crashes // another line may be part of the step that writes
 	isLaterTerm := max(s.term, d.l.number[names.OwnTerm]) > ack.term
-	isNeverWritten := !isLaterTerm && !ack.isShown && c.LastIndex == ack.end
-	if crashes {
-		s.unwritten.excusedAs = ""
-	}
+	s.unwritten.hasCrashed = ack.hasCrashed || crashes
 	switch {
 	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
 		s.unwritten = acknowledgement{}
 	case !beginsStep || !has(c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it
 		s.unwritten = acknowledgement{}
-	case lacks(c, ack.last) && isNeverWritten && d.hasExcuse(s.unwritten.excusedAs):
-		d.refute(ack.excusedAs, fmt.Sprintf("still lacks entry %d at a later step", ack.last.Index))
+	case d.isNeverWritten(c, isLaterTerm):
+		d.refute(d.ownAction("write"), "still shows that log at a later step")
 		s.unwritten = acknowledgement{}
 	case lacks(c, ack.last):
 		d.raise("unwritten", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log lacks that entry at a later step",
@@ -165,4 +166,17 @@ func (d *decoder) testUnwritten(c spec.State) {
 	default:
 		s.unwritten.isShown = true
 	}
+}
+
+// isNeverWritten reports whether the log in c is still the one beside the server's last acknowledgement, and no other step explains that.
+func (d *decoder) isNeverWritten(c spec.State, isLaterTerm bool) bool {
+	s, ack, w := d.s, d.s.unwritten, d.s.writes
+	if !d.c.Complete || ack.isShown || ack.hasCrashed || c.LastIndex != ack.end {
+		return false
+	}
+	isLastWrite := w.term == ack.term && w.reach <= ack.last.Index && max(s.led, w.unansweredIn) < ack.term
+	if lacks(c, ack.last) {
+		return isLastWrite || !isLaterTerm
+	}
+	return isLastWrite && ack.end > ack.last.Index // the write would have removed the rest
 }

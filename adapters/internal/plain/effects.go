@@ -213,7 +213,8 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if d.sharesHabit(early) {
 		unusual = 0
 	}
-	allPrecede := u.showsStateBefore || d.c.logsEarly && d.c.showsAfter == 0
+	showsOldTerm := c.CurrentTerm < d.messageTerm()
+	allPrecede := u.showsStateBefore || showsOldTerm || d.c.logsEarly && d.c.showsAfter == 0
 	if l.event.IsMessage() && !allPrecede { // to acknowledge an entry without writing it is a common fault
 		unusual |= early & spec.HasLastIndex
 	}

@@ -63,10 +63,11 @@ func (d *decoder) isNewTerm(term uint64) bool {
 	return d.c.WholeRun && d.c.isReadFromStart && !s.writes.hasSnapshot && term > max(s.led, s.writes.term)
 }
 
-// showsWrite reports whether the log in c must be from after the write up to an entry, which it does not miss. Only a whole run proves that.
+// showsWrite reports whether the log in c must be from after the write up to an entry, which it does not miss. A missing line could have brought it.
 func (d *decoder) showsWrite(c spec.State, last spec.Entry) bool {
 	s, w := d.s, d.s.writes
-	if !d.c.WholeRun || d.writesNothing(last) {
+	showsAllWrites := d.c.WholeRun || d.c.Complete && w.term != 0 && w.endShownIn != 0
+	if !showsAllWrites || d.writesNothing(last) {
 		return false
 	}
 	before, knowsEnd := w.end, !w.hasSnapshot
