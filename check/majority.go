@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -32,6 +33,8 @@ type majority struct {
 	hasOlderEntry  bool     // a request of the leader shows that the committed entry is from before that term
 	advances       bool     // a line shows that the leader has not begun its term with that commit index
 	showsCandidate bool     // it begins before the leader's election
+	namesTimeouts  bool     // under the name of that action
+	lacksTimeout   bool     // the leader is already a candidate on its first line
 	showsTimeouts  bool     // elections have lines
 	isImplied      bool     // the line that needs the majority shows more than a win, such as a leader's request
 }
@@ -140,6 +143,11 @@ func (m *majority) followStart(a *spec.Action) {
 		m.leadersFirst = cmp.Or(m.leadersFirst, a.Ref)
 	}
 	m.showsTimeouts = m.showsTimeouts || campaigns
+	isNamed := hidden.NameOf(a) == "Timeout"
+	m.namesTimeouts = m.namesTimeouts || isNamed
+	if a.Ref == m.leadersFirst && a.After.Role == spec.Candidate && a.After.CurrentTerm == m.term {
+		m.lacksTimeout = !isNamed && a.Message.Type != spec.RequestVoteRequest // no vote precedes its request
+	}
 	switch {
 	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
 		m.isImplied = true
@@ -173,6 +181,11 @@ func (m *majority) mayPrecedeTrace() bool {
 	isFirstElection := m.term == 1 && hasFewVotes && !m.isImplied && !m.showsTimeouts // of a program that logs only the wins
 	isInherited := m.index != 0 && (m.firstAppended > m.index || m.mayInheritCommit())
 	return isInherited || !m.showsCandidate && !isFirstElection
+}
+
+// beginsWithinElection reports whether the line of the leader's Timeout precedes the trace, so that its votes may do so too.
+func (m *majority) beginsWithinElection() bool {
+	return m.index == 0 && m.lacksTimeout && m.namesTimeouts
 }
 
 // lacksOnlyAnswers reports whether a win has its votes, whose answers may have been sent or received before the first line.

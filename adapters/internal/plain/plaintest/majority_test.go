@@ -30,6 +30,7 @@ const (
 
 // TestSuspectedWin: a win without its votes is suspected only if the trace begins before the election.
 func TestSuspectedWin(t *testing.T) {
+	campaigns := func(action string) string { return actionLine(action, "a", 1, `,"role":"Candidate"`) }
 	const bareGrant = `{"action":"HandleRequestVoteRequest","server":"b","currentTerm":2,"from":"a","voteGranted":true}` + "\n"
 	checkMajorities(t, threeVoters, []majorityCase{
 		{"the winner shows an earlier term", restarts("a", 2) + wins("a", 3), suspected},
@@ -40,6 +41,10 @@ func TestSuspectedWin(t *testing.T) {
 		{"a grant may show the term before its step", restarts("a", 2) + bareGrant + wins("a", 3), unsuspected},
 		{"that grant has the term of its request", restarts("a", 2) + grants("b", "a", 2) + wins("a", 3), suspected},
 		{"that grant fits an earlier election", timesOut("a", 2) + bareGrant + timesOut("a", 3) + wins("a", 3), suspected},
+
+		{"the trace begins within the election", campaigns("Observe") + wins("a", 1) + timesOut("b", 2), unsuspected},
+		{"it begins with the Timeout", campaigns("Timeout") + wins("a", 1) + timesOut("b", 2), suspected},
+		{"no Timeout has a line", campaigns("Observe") + wins("a", 1), suspected},
 
 		{"an earlier term has a winner", grants("c", "b", 2) + wins("b", 2) + hears("c", "a", 3), suspected},
 		{"only a later term has a winner", grants("c", "b", 4) + wins("b", 4) + wins("a", 3), unsuspected},
