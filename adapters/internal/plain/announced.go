@@ -17,7 +17,9 @@ import (
 // beginElections adds the announced elections that the current line needs.
 func (d *decoder) beginElections() {
 	l, own := d.l, d.s
-	l.pre = l.pre || d.asksBeforeTerm()
+	if d.asksBeforeTerm() {
+		l.pre, d.c.asksEarly = true, true
+	}
 	d.confirmFirstTimeout()
 	d.notePreVote()
 	if l.event.Step == names.BecomePreCandidate { // its term may be the one that it asks about
@@ -56,7 +58,8 @@ func (d *decoder) beginElections() {
 func (d *decoder) asksBeforeTerm() bool {
 	l, s := d.l, d.s
 	staysBehind := s.hasAnnounced(l.number[names.MessageTerm]) && l.has(names.OwnTerm) && l.number[names.OwnTerm] == s.term
-	return staysBehind && !d.c.WholeRun && !s.timeouts.mayHaveBegun && l.role != spec.Candidate && d.asksForVote()
+	mayBeHabit := d.c.asksEarly || d.shared().highestTerm == 0 // the first election must show it
+	return staysBehind && mayBeHabit && !d.c.WholeRun && !s.timeouts.mayHaveBegun && l.role != spec.Candidate && d.asksForVote()
 }
 
 // isLateElection reports whether a new event is the line of an election that we have already added, since an earlier line needed it.
@@ -164,6 +167,7 @@ func (d *decoder) proveOwnCampaign(term uint64) {
 		d.beginElection(s, true)
 	case l.role >= spec.Candidate && !l.stepsDown():
 		d.proveCampaign(s, term)
+	case d.asksForVote() && l.has(names.OwnTerm) && l.number[names.OwnTerm] < d.messageTerm(): // it states that it is not in that term
 	case wins, getsVote, d.asksForVote():
 		d.proveCampaign(s, d.messageTerm())
 	}

@@ -22,9 +22,9 @@ type acknowledgement struct {
 	hasCrashed bool // since then
 }
 
-// takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it accepts entries.
+// takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it may accept entries.
 func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
-	if x.result != spec.Holds || x.request != spec.AppendEntriesRequest || d.use.followsWrite() {
+	if x.result == spec.Fails || x.request != spec.AppendEntriesRequest || d.use.followsWrite() {
 		return
 	}
 	if d.readLog(c); !has(*c, spec.HasLastIndex) {
@@ -38,6 +38,10 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	}
 	isMissing := d.misses(shown, last)
 	switch {
+	case x.result == spec.Unknown:
+		if isMissing && d.use.showsBefore&spec.HasLastIndex != 0 { // it may write now, and answer a later copy
+			d.s.writes.accept(spec.Message{Has: spec.MsgMatch, Term: m.Term, Match: last.Index}, spec.Message{}, shown.LastIndex)
+		}
 	case !isMissing && d.showsWrite(shown, last):
 		d.refute(d.l.title, fmt.Sprintf("has its new entries on this line, so %s shows the log after its step", d.l.title))
 		d.noteLateLog()
