@@ -116,13 +116,32 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	case u.showsStateBefore: // the log changes after the term
 	case d.c.logsEarly && d.c.showsAfter == 0 && isUnchanged: // all actions precede their steps, and this one may replace entries
 	case u.showsBefore&spec.HasLastIndex == 0:
-		knowsLogBefore := d.c.WholeRun || s.writes.endShownIn != 0 || s.hasTerm && last.Term == s.term // an excerpt may begin with older entries
-		if c.LastIndex > s.end && c.LastIndex >= last.Index && knowsLogBefore && !d.writesNothing(last) {
-			d.noteLateLog()
-		}
+		d.learnLateLog(c, last)
 		return false
 	}
 	return true
+}
+
+// learnLateLog takes a log that has grown by the entries of its line for the habit of that action.
+func (d *decoder) learnLateLog(c spec.State, last spec.Entry) {
+	s := d.s
+	hasSeenTermBegin := last.Term != 0 && max(s.entered, s.voted) == last.Term
+	knowsLogBefore := d.showsAllRequestsOf(last.Term) || s.writes.endShownIn != 0 || hasSeenTermBegin // an excerpt may begin with older entries
+	hasGrown := c.LastIndex > s.end && c.LastIndex == last.Index && !lacks(c, last) && c.CurrentTerm >= d.messageTerm()
+	isRepeat := s.writes.term == d.messageTerm() && last.Index <= s.writes.reach // an earlier request has brought them
+	if hasGrown && !isRepeat && knowsLogBefore && !d.writesNothing(last) {
+		d.noteLateLog()
+	}
+}
+
+// watchLog learns that habit from an action with the state c, while no line has preceded its step yet.
+func (d *decoder) watchLog(x exchange, c spec.State) {
+	if x.result != spec.Holds || x.request != spec.AppendEntriesRequest || !d.l.namesAction() || d.use.followsWrite() {
+		return
+	}
+	if d.readLog(&c); has(c, spec.HasLastIndex) {
+		d.learnLateLog(c, d.lastAccepted(d.request(x.request, x.peer.id, d.s.id)))
+	}
 }
 
 // noteLateLog learns that the current action shows the log from after its step.

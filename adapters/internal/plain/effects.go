@@ -36,6 +36,9 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	if d.followsStep(c) {
 		early = 0
 	}
+	if d.hasLeftRole(c) {
+		early &^= spec.HasRole
+	}
 	d.s.earlyRole = spec.UnknownRole
 	if early&(spec.HasRole|spec.HasTerm) != 0 && d.l.event.IsMessage() {
 		d.s.earlyRole = c.Role
@@ -144,6 +147,18 @@ func (d *decoder) followsStep(c spec.State) bool {
 	return c.Role == spec.Candidate && c.LastTerm == c.CurrentTerm // a candidate has no entry of its own term
 }
 
+// hasLeftRole reports whether the role in the state c of an answer would be wrong before its step too.
+func (d *decoder) hasLeftRole(c spec.State) bool {
+	s := d.s
+	switch c.Role {
+	case spec.Leader: // a whole state is read at one time, and a server steps down before it answers in a new term
+		return c.Has&wholeState == wholeState && c.CurrentTerm > s.term && d.l.result != spec.Unknown && !d.l.event.Response
+	case spec.Candidate: // it has accepted an earlier request of that leader, and has begun no pre-vote since
+		return d.l.event.IsMessage() && c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes
+	}
+	return false
+}
+
 // followsUpdate reports whether the term of the current message has just had its own line, so that this action shows the new term.
 func (d *decoder) followsUpdate() bool {
 	hasJustUpdated := d.s.hasJustEntered && d.s.role == spec.Follower
@@ -210,7 +225,7 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them
 		unusual &= spec.HasTerm
 	}
-	if d.sharesHabit(early) {
+	if d.sharesHabit(early) || l.event.Step == names.ClientRequest && !d.c.WholeRun { // many programs log a request when it arrives
 		unusual = 0
 	}
 	showsOldTerm := c.CurrentTerm < d.messageTerm()
@@ -296,7 +311,7 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
 	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
 	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit
-	if c.Role == spec.Leader && followsCrash {
+	if c.Role == spec.Leader && (followsCrash || c.CurrentTerm > d.s.led) { // before the crash, it has not led that term either
 		return true
 	}
 	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {

@@ -57,24 +57,30 @@ func (d *decoder) misses(c spec.State, e spec.Entry) bool {
 	return hasOnlyOlderEntries && c.LastTerm == 0 && c.LastIndex > e.Index // the write would have removed the rest
 }
 
+// showsAllRequestsOf reports whether the trace has every request of a term.
+func (d *decoder) showsAllRequestsOf(term uint64) bool {
+	leader := d.leaderOf(term)
+	return d.c.WholeRun || d.c.Counted && leader != nil && leader.stood == term
+}
+
 // isNewTerm reports whether no earlier answer, leadership or snapshot can have given the current server an entry of a term.
 func (d *decoder) isNewTerm(term uint64) bool {
 	s := d.s
-	return d.c.WholeRun && d.c.isReadFromStart && !s.writes.hasSnapshot && term > max(s.led, s.writes.term)
+	return d.showsAllRequestsOf(term) && d.c.isReadFromStart && !s.writes.hasSnapshot && term > max(s.led, s.writes.term)
 }
 
 // showsWrite reports whether the log in c must be from after the write up to an entry, which it does not miss. A missing line could have brought it.
 func (d *decoder) showsWrite(c spec.State, last spec.Entry) bool {
 	s, w := d.s, d.s.writes
 	showsAllWrites := d.c.WholeRun || d.c.Complete && w.term != 0 && w.endShownIn != 0
-	if !showsAllWrites || d.writesNothing(last) {
+	if d.writesNothing(last) {
 		return false
 	}
 	before, knowsEnd := w.end, !w.hasSnapshot
 	if s.led >= max(w.term, 1) || !d.c.isReadFromStart { // a leader may append without a line
 		before, knowsEnd = s.end, knowsEnd && s.led < w.endShownIn
 	}
-	hasGrown := knowsEnd && last.Index > max(before, w.reach)
+	hasGrown := showsAllWrites && knowsEnd && last.Index > max(before, w.reach)
 	hasDroppedOwnEntries := s.led > w.term && d.isNewTerm(last.Term) && c.LastIndex < s.end
 	return hasGrown || c.LastIndex == last.Index && (hasDroppedOwnEntries || d.isNewTerm(c.LastTerm))
 }
