@@ -231,6 +231,9 @@ func (m *majority) isLate() bool {
 	return m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 }
 
+// isOutvoted reports whether the servers that have not voted for a rival are too few.
+func (m *majority) isOutvoted() bool { return 2*(m.voters-m.votedForOther.Len()) <= m.voters }
+
 // evidence says what speaks against the majority, or returns "" if missing lines are as good an explanation. If the trace seems
 // to have gaps, late lines count only if the servers without any such line are too few to have made the majority.
 func (m *majority) evidence(hasGaps bool) string {
@@ -238,7 +241,7 @@ func (m *majority) evidence(hasGaps bool) string {
 	silentSuffice := 2*(m.voters-m.late.Len()-m.votedForOther.Len()) > m.voters
 	switch {
 	case m.voters == 0: // only the lines name them, and they may change
-	case 2*(m.voters-m.votedForOther.Len()) <= m.voters:
+	case m.isOutvoted():
 		return "too many of the others have voted for another candidate"
 	case m.index != 0 && (m.leadersFirst == m.at || m.mayInheritCommit()): // the commit may be older than the trace
 	case m.lacksOnlyAnswers():

@@ -182,6 +182,9 @@ func TestCommitInAnExcerpt(t *testing.T) {
 		{"the copies come in time", cutWin + appends("a", 1, 1) + answers + committed, unsuspected},
 		{"the entry may be older than the win", cutWin + committed + answers, unsuspected},
 
+		{"a later win lacks its votes", cutWin + timesOut("b", 2) + grants("a", "b", 2) + timesOut("c", 2) + wins("c", 2), outvoted},
+		{"it has them", cutWin + timesOut("c", 2) + grants("a", "c", 2) + counts("c", "a", 2) + wins("c", 2), unsuspected},
+
 		{"the entry is of a term before the trace", elected + tells(2, 1) + late, unsuspected},
 		{"the trace begins in that term", restarts("c", 2) + elected + tells(2, 1) + late, comesLate},
 		{"a request shows it uncommitted", elected + tells(2, 0) + tells(2, 1) + late, comesLate},
