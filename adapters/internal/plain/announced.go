@@ -18,7 +18,7 @@ import (
 func (d *decoder) beginElections() {
 	l, own := d.l, d.s
 	if d.asksBeforeTerm() {
-		l.pre, d.c.asksEarly = true, true
+		l.present[names.OwnTerm] = false
 	}
 	d.confirmFirstTimeout()
 	d.notePreVote()
@@ -54,12 +54,13 @@ func (d *decoder) beginElections() {
 	d.beginTerm(term)
 }
 
-// asksBeforeTerm reports whether a server asks for votes in the term that it has only announced, as in a pre-vote. A whole run must mark that.
+// asksBeforeTerm reports whether a request of the first election repeats the term 0 of its Timeout. It may be an unmarked pre-vote, or
+// show the state before that step. A whole run has neither excuse.
 func (d *decoder) asksBeforeTerm() bool {
 	l, s := d.l, d.s
-	staysBehind := s.hasAnnounced(l.number[names.MessageTerm]) && l.has(names.OwnTerm) && l.number[names.OwnTerm] == s.term
-	mayBeHabit := d.c.asksEarly || d.shared().highestTerm == 0 // the first election must show it
-	return staysBehind && mayBeHabit && !d.c.WholeRun && !s.timeouts.mayHaveBegun && l.role != spec.Candidate && d.asksForVote()
+	staysBehind := l.isZero(names.OwnTerm) && l.number[names.MessageTerm] == 1
+	followsTimeout := s.hasAnnounced(1) || s.offer.Term == 1 && s.term == 1 && s.role == spec.Candidate
+	return staysBehind && followsTimeout && !d.c.WholeRun && l.role == spec.UnknownRole && d.asksForVote()
 }
 
 // isLateElection reports whether a new event is the line of an election that we have already added, since an earlier line needed it.

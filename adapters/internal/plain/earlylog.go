@@ -98,9 +98,9 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 // showsEarlyLog reports whether the log in c is from before an action that writes up to an entry. It also learns the habit of that action.
 func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
-	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1 // that needs no line
-	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach                           // which may have removed the rest
-	mayLackLines := !d.c.WholeRun && (c.LastIndex > s.end || endsAtLastWrite) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
+	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1                       // that needs no line
+	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach && c.LastIndex < s.end && d.l.event.IsMessage() // which may have removed the rest
+	mayLackLines := !d.c.WholeRun && c.LastIndex > s.end && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
@@ -108,7 +108,8 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 		return false
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore: // handlers show their effects
 		return false
-	case d.misses(c, last) && (isUnchanged || mayHaveNoOp || mayLackLines):
+	case isUnchanged && c.LastTerm == 0 && mayDropOwnEntries && last.Term < d.messageTerm(): // no line shows the conflict, so the next step decides
+	case d.misses(c, last) && (isUnchanged || endsAtLastWrite || mayHaveNoOp || mayLackLines):
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false

@@ -153,8 +153,10 @@ func (d *decoder) hasLeftRole(c spec.State) bool {
 	switch c.Role {
 	case spec.Leader: // a whole state is read at one time, and a server steps down before it answers in a new term
 		return c.Has&wholeState == wholeState && c.CurrentTerm > s.term && d.l.result != spec.Unknown && !d.l.event.Response
-	case spec.Candidate: // it has accepted an earlier request of that leader, and has begun no pre-vote since
-		return d.l.event.IsMessage() && c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes
+	case spec.Candidate: // it steps down before it accepts or writes anything
+		hasFollowed := c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes // and has begun no pre-vote since
+		showsWrite := d.use.followsWrite() && c.LastIndex > s.end && (d.c.WholeRun || s.writes.endShownIn != 0)
+		return d.l.event.IsMessage() && (hasFollowed || showsWrite)
 	}
 	return false
 }

@@ -53,7 +53,8 @@ func (d *decoder) misses(c spec.State, e spec.Entry) bool {
 		i, isListed := slices.BinarySearchFunc(s.log, e, func(a, b spec.Entry) int { return cmp.Compare(a.Index, b.Index) })
 		return isListed && lacks(spec.State{LastIndex: e.Index, LastTerm: s.log[i].Term}, e)
 	}
-	hasOnlyOlderEntries := d.isNewTerm(e.Term) && s.writes.unansweredIn < e.Term && s.led != 0
+	outrunsLeader := d.c.WholeRun && d.c.isReadFromStart && s.writes.term == e.Term && c.LastIndex > s.writes.reach // who has not sent so many
+	hasOnlyOlderEntries := (d.isNewTerm(e.Term) || outrunsLeader) && s.writes.unansweredIn < e.Term && s.led != 0 && s.led < e.Term
 	return hasOnlyOlderEntries && c.LastTerm == 0 && c.LastIndex > e.Index // the write would have removed the rest
 }
 
