@@ -36,6 +36,9 @@ func (c *Checker) listRefuted(t *trial, a *spec.Action) {
 			f.Doubt("a line that is missing or could not be read explains it")
 			f.strength = inDoubt
 		}
+		if e.Step == conventions.UnwrittenEntry && server == a.Server {
+			t.unwrittenAt = a.Ref
+		}
 		f.Open = !c.Stands(f)
 		t.count(f.Rule, f.strength)
 		c.list(f)

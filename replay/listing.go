@@ -60,9 +60,10 @@ func (c *Checker) noteFaulty(t *trial, f *Finding) {
 }
 
 // restsOnImpossibleLog reports whether a breach may be untrue, because an earlier line has a log that breaks Log Matching. The machine
-// knows a log by its last entry, so it can no longer tell which entries a server holds.
+// knows a log by its last entry, so it can no longer tell which entries a server holds. Nor can it where a write turns out to be missing.
 func (t *trial) restsOnImpossibleLog(b *spec.Breach) bool {
-	return t.impossibleLogAt != 0 && t.impossibleLogAt != b.Ref && slices.Contains(comparingEntries, b.Rule.ID)
+	isMisled := t.impossibleLogAt != 0 && t.impossibleLogAt != b.Ref || t.unwrittenAt != 0 && t.unwrittenAt == b.Ref
+	return isMisled && slices.Contains(comparingEntries, b.Rule.ID)
 }
 
 // comparingEntries are the rules that look up an entry before the end of a log.

@@ -59,7 +59,7 @@ func (d *decoder) beginElections() {
 func (d *decoder) asksBeforeTerm() bool {
 	l, s := d.l, d.s
 	staysBehind := l.isZero(names.OwnTerm) && l.number[names.MessageTerm] == 1
-	followsTimeout := s.hasAnnounced(1) || s.offer.Term == 1 && s.term == 1 && s.role == spec.Candidate
+	followsTimeout := s.hasAnnounced(1) || s.offer.Term == 1 && s.role == spec.Candidate && !s.hasLeftTerm0
 	return staysBehind && followsTimeout && !d.c.WholeRun && l.role == spec.UnknownRole && d.asksForVote()
 }
 

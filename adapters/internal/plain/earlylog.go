@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -20,6 +21,12 @@ type acknowledgement struct {
 
 	isShown    bool // a later line has had the entry
 	hasCrashed bool // since then
+}
+
+// mayPrecedeWrite is [decoder.mayPrecedeStep] for a line that writes entries. A grant without its vote is sign enough for that. Under our
+// header no sign is needed, since such lines are also a legal recording of states.
+func (d *decoder) mayPrecedeWrite() bool {
+	return d.mayPrecedeStep() || d.l.namesAction() && (d.c.earlyHandler != "" || d.headers != nil)
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it may accept entries.
@@ -100,13 +107,13 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	s, u := d.s, d.use
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1                       // that needs no line
 	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach && c.LastIndex < s.end && d.l.event.IsMessage() // which may have removed the rest
-	mayLackLines := !d.c.WholeRun && c.LastIndex > s.end && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
+	mayLackLines := !d.c.WholeRun && c.LastIndex > min(s.end, cmp.Or(s.writes.reach, s.end)) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
 	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
 		return false
-	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore: // handlers show their effects
+	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore && d.c.earlyHandler == "": // handlers show their effects
 		return false
 	case isUnchanged && c.LastTerm == 0 && mayDropOwnEntries && last.Term < d.messageTerm(): // no line shows the conflict, so the next step decides
 	case d.misses(c, last) && (isUnchanged || endsAtLastWrite || mayHaveNoOp || mayLackLines):
@@ -135,13 +142,22 @@ func (d *decoder) learnLateLog(c spec.State, last spec.Entry) {
 	}
 }
 
-// watchLog learns that habit from an action with the state c, while no line has preceded its step yet.
-func (d *decoder) watchLog(x exchange, c spec.State) {
-	if x.result != spec.Holds || x.request != spec.AppendEntriesRequest || !d.l.namesAction() || d.use.followsWrite() {
+// watchHandler reads the state c of a handler, while no line has shown the term from before its step.
+func (d *decoder) watchHandler(x exchange, c *spec.State) {
+	if x.result != spec.Holds || !d.l.namesAction() || d.use.followsWrite() || c.CurrentTerm < d.messageTerm() {
 		return
 	}
-	if d.readLog(&c); has(c, spec.HasLastIndex) {
-		d.learnLateLog(c, d.lastAccepted(d.request(x.request, x.peer.id, d.s.id)))
+	switch shown := *c; {
+	case x.request == spec.RequestVoteRequest:
+		if shown = d.state(); has(shown, spec.HasVote) && shown.VotedFor == spec.Nil {
+			d.c.earlyHandler = cmp.Or(d.c.earlyHandler, d.l.title)
+		}
+	case d.mayPrecedeWrite() && d.isWholeMessage(x):
+		d.takeLogBeforeAnswer(x, c)
+	case x.request == spec.AppendEntriesRequest:
+		if d.readLog(&shown); has(shown, spec.HasLastIndex) {
+			d.learnLateLog(shown, d.lastAccepted(d.request(x.request, x.peer.id, d.s.id)))
+		}
 	}
 }
 

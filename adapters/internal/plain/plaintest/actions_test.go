@@ -140,3 +140,14 @@ func TestFirstMessageComesLate(t *testing.T) {
 		assert.Equal(t, want, got, detail)
 	}
 }
+
+// TestUnwrittenEntryIsOneFinding: a server that never had an entry has not removed it.
+func TestUnwrittenEntryIsOneFinding(t *testing.T) {
+	const request = `,"ownLastIndex":0,"from":"n1","messageTerm":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"success":true`
+	text := timesOut("n1", 1) + grants("n2", "n1", 1) + wins("n1", 1) + appends("n1", 1, 1) +
+		actionLine("HandleAppendEntriesRequest", "n2", 1, request) + actionLine("Timeout", "n2", 2, `,"ownLastIndex":0`)
+	findings := judge(t, text, wholeRun).Findings
+	require.Len(t, findings, 1)
+	assert.Equal(t, spec.AckMatchesLog, findings[0].Rule)
+	assert.Contains(t, string(findings[0].Line), request)
+}
