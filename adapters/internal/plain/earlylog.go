@@ -154,6 +154,10 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 		}
 	case d.mayPrecedeWrite() && d.isWholeMessage(x):
 		d.takeLogBeforeAnswer(x, c)
+		precedesStep := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != "" && d.headers != nil
+		if c.Role == spec.Candidate && precedesStep && !d.hasLeftRole(*c) && !d.followsStep(*c) {
+			c.Role = spec.Follower
+		}
 	case x.request == spec.AppendEntriesRequest:
 		if d.readLog(&shown); has(shown, spec.HasLastIndex) {
 			d.learnLateLog(shown, d.lastAccepted(d.request(x.request, x.peer.id, d.s.id)))
