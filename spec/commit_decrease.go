@@ -87,12 +87,12 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
 	fellEarlier := s.commit.fall.hasFallen && n >= s.commit.fall.shown // as a follower, or on an earlier line
 	countsAnew := s.hasGotLateAnswer() && !m.stillCounts(s, n+1)
-	countsOnce := m.missing.impliedMessages && actsAsLeader && !fellEarlier && !countsAnew
-	if !m.Group.Profile.CommitMayFall || countsOnce {
+	fallsAsLeader := m.missing.impliedMessages && actsAsLeader && !fellEarlier // so no request explains it
+	if !m.Group.Profile.CommitMayFall || fallsAsLeader && !countsAnew {
 		return false
 	}
 	countedAgain := m.mayCountAgain(s) && n >= max(m.firstIndexOfOwnTerm(s), 1) // a count always ends at an entry of its own term
-	return n >= s.commit.fall.floor || s.unseen.requests || countedAgain
+	return n >= s.commit.fall.floor || s.unseen.requests && !fallsAsLeader || countedAgain
 }
 
 // stillCounts reports whether leader s counts on this line, and the last acknowledgements of a majority reach n.

@@ -8,11 +8,13 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // This file decides which reader gets a line. The keys of a line give its shape (line.go), but two shapes overlap with that of an event:
 // {"action":"Restart","server":"a"} is a native action too, and a state may have the label "Timeout". Those lines are events if
-// another line of their input can be nothing else.
+// another line of their input can be nothing else. But a recording may note the message behind a state, and the reader of events knows
+// nothing of disks or changing voters. So the states of an input stay states if one of its first lines fits only a recording.
 
 // shapeOf returns which reader gets a line, given what the user has declared and what the trace has had.
 func (r *reader) shapeOf(l *line) shape {
@@ -21,6 +23,7 @@ func (r *reader) shapeOf(l *line) shape {
 	case l.shape == ofHeader: // a header counts anywhere
 	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && r.first == ofEvent:
 		return ofEvent
+	case l.shape == ofState && r.keepsStates && r.hasHeader():
 	case (l.isEvent || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
 		return ofEvent
 	case l.shape == ofCall: // a call needs no header, and may stand among actions
@@ -64,10 +67,38 @@ var keysOfMessages = []names.Key{names.MessageTerm, names.ReplyTerm, names.From,
 
 func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, names.KeyOf(f.path)) }
 
-// noteEvent notes a line that can only be an event. If that comes after some states, they were events with their states too.
-func (r *reader) noteEvent(l *line) {
-	r.areEvents[l.shape] = true
-	if l.shape != ofState {
+// noteRecording looks for a line that fits only a recording, until the input turns out to have events.
+func (r *reader) noteRecording(l *line) {
+	switch {
+	case r.keepsStates, r.areEvents[ofState]:
+	case l.shape != ofState:
+		r.keepsStates = l.shape == ofCall
+	case l.hasKeysOfRecording(), l.hasUnnamedStep():
+		r.keepsStates = true
+	case l.role == spec.Candidate && !r.hasCandidate: // later ones may have any label, such as "Tick"
+		r.hasCandidate, r.keepsStates = true, !slices.ContainsFunc(l.labels[:], namesStep)
+	}
+}
+
+func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
+
+// hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
+// too, so they count only beside "term", which the manual's events call "currentTerm".
+func (l *line) hasKeysOfRecording() bool {
+	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
+	const common = 1<<keySeq | 1<<keyApplied | 1<<keySnapshotIndex | 1<<keyGranted
+	return l.keys&sure != 0 || l.documented.has(keyTerm) && (l.keys&common != 0 || l.documented.has(keyLastIndex) && !l.has(keyLog))
+}
+
+// hasUnnamedStep reports whether a state follows a step, and has no label. Among events, only an initial state lacks one.
+func (l *line) hasUnnamedStep() bool {
+	return l.labels == [len(l.labels)]string{} && (l.role > spec.Follower || l.numbers[keyCommit] > 0)
+}
+
+// noteEvent notes the shape of a line that can only be an event. If that comes after some states, they were events with their states too.
+func (r *reader) noteEvent(s shape) {
+	r.areEvents[s] = true
+	if s != ofState {
 		return
 	}
 	r.areEvents[ofAction] = true
@@ -81,17 +112,25 @@ func (r *reader) noteEvent(l *line) {
 
 // lookAhead searches the first lines of a file for one that can only be an event, so that the lines before it go to the same reader.
 func (r *reader) lookAhead(head [][]byte) {
+	var hasEvent [numShapes]bool
 	for _, text := range head {
 		o := r.lineFormat().Parse(string(text))
 		l, isValid := o.Fields, o.Syntax == jsonline.Valid
 		o.Release()
-		switch {
-		case !isValid:
-		case l.isEvent:
-			r.noteEvent(&l)
-		case l.shape == ofCall, l.shape == ofAction && isNested(gjson.ParseBytes(text)): // it is no log of events
-			return
+		if !isValid {
+			continue
 		}
+		r.noteRecording(&l)
+		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
+			break
+		}
+		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
+	}
+	if hasEvent[ofAction] {
+		r.noteEvent(ofAction)
+	}
+	if hasEvent[ofState] && !r.keepsStates {
+		r.noteEvent(ofState)
 	}
 }
 

@@ -22,6 +22,7 @@ type ExcusedStep uint8
 const (
 	UnwrittenEntry ExcusedStep = iota // an acknowledgement beside a log without its entry
 	RivalVote                         // a candidate's vote for another
+	KeptRole                          // a restart as leader
 )
 
 // HasExcuse reports whether a habit explains some line already.

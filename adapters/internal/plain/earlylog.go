@@ -67,6 +67,10 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 // excuseUnwritten keeps an acknowledgement whose log lacks the entry. That is legal only if its server goes on to write the entry, and if
 // its action always precedes the write.
 func (d *decoder) excuseUnwritten(leader *server) {
+	if d.use.hasGrown && !d.c.logsEarly && d.c.earlyHandler == "" {
+		d.raise("unwritten", fmt.Sprintf("%s acknowledges entry %d beside a log without it, and an earlier %s shows its new entries; if no line is missing, add --complete",
+			d.c.NameOf(d.s.id), d.s.unwritten.last.Index, d.l.title))
+	}
 	if !d.c.Complete { // a missing line could explain any refutation
 		return
 	}
@@ -108,6 +112,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1                       // that needs no line
 	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach && c.LastIndex < s.end && d.l.event.IsMessage() // which may have removed the rest
 	mayLackLines := !d.c.WholeRun && c.LastIndex > min(s.end, cmp.Or(s.writes.reach, s.end)) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
+	mayLackLines = mayLackLines || !d.c.WholeRun && d.isRecorded() && (!d.c.Complete || s.writes.endShownIn == 0)
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
@@ -137,7 +142,11 @@ func (d *decoder) learnLateLog(c spec.State, last spec.Entry) {
 	knowsLogBefore := d.showsAllRequestsOf(last.Term) || s.writes.endShownIn != 0 || hasSeenTermBegin // an excerpt may begin with older entries
 	hasGrown := c.LastIndex > s.end && c.LastIndex == last.Index && !lacks(c, last) && c.CurrentTerm >= d.messageTerm()
 	isRepeat := s.writes.term == d.messageTerm() && last.Index <= s.writes.reach // an earlier request has brought them
-	if hasGrown && !isRepeat && knowsLogBefore && !d.writesNothing(last) {
+	switch {
+	case !hasGrown, isRepeat, !knowsLogBefore, d.writesNothing(last):
+	case d.isRecorded() && !d.c.Complete && (!d.use.hasGrown || d.c.earlyHandler != ""): // the line of an earlier copy may be missing
+		d.use.hasGrown = true
+	default:
 		d.noteLateLog()
 	}
 }
@@ -176,7 +185,7 @@ func (d *decoder) observeBefore(c *spec.State, fields spec.StateFields) {
 	if fields&logEnd != 0 {
 		d.l.setText(names.Log, "")
 	}
-	if d.c.logsEarly { // the commit index changes after the term and the log
+	if d.c.logsEarly || d.isRecorded() { // the commit index changes after the term and the log
 		fields |= spec.HasCommit
 	}
 	before := *c

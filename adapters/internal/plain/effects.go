@@ -48,7 +48,7 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	if early&spec.HasTerm != 0 { // the rest belongs to that term
 		u.showsStateBefore, d.c.logsEarly = true, true
-		d.rememberEnd(c)
+		d.takeStateBefore(c)
 		d.excuse(&c, c.Has)
 		setRole(&effect, spec.Follower)
 	}
@@ -143,6 +143,8 @@ func (d *decoder) followsStep(c spec.State) bool {
 		return true
 	case !d.l.event.IsMessage():
 		return false
+	case d.c.WholeRun && d.isRecorded() && d.showsNewGrant(c):
+		return true
 	}
 	return c.Role == spec.Candidate && c.LastTerm == c.CurrentTerm // a candidate has no entry of its own term
 }
@@ -227,11 +229,12 @@ func (d *decoder) noteEarlyValues(c spec.State, early spec.StateFields) {
 	if isWholeState := c.Has&wholeState == wholeState; !isWholeState { // a program picks single values wherever it has them
 		unusual &= spec.HasTerm
 	}
-	if d.sharesHabit(early) || l.event.Step == names.ClientRequest && !d.c.WholeRun { // many programs log a request when it arrives
+	isShared := d.sharesHabit(early)
+	if isShared || l.event.Step == names.ClientRequest && !d.c.WholeRun { // many programs log a request when it arrives
 		unusual = 0
 	}
 	showsOldTerm := c.CurrentTerm < d.messageTerm()
-	allPrecede := u.showsStateBefore || showsOldTerm || d.c.logsEarly && d.c.showsAfter == 0
+	allPrecede := u.showsStateBefore || showsOldTerm || d.c.logsEarly && d.c.showsAfter == 0 || isShared && d.isRecorded()
 	if l.event.IsMessage() && !allPrecede { // to acknowledge an entry without writing it is a common fault
 		unusual |= early & spec.HasLastIndex
 	}
@@ -303,25 +306,6 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 		return early.Has == spec.HasRole && early.Role == spec.Candidate && d.l.role != spec.Follower
 	}
 	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
-}
-
-// restartsInRole reports whether a Restart with the state c leaves a candidate or a leader. If the line repeats its server's commit index,
-// it may be from before the crash, and that index leaves c. Only such a line, or a known habit, excuses a leader.
-func (d *decoder) restartsInRole(c *spec.State) bool {
-	d.readLog(c)
-	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
-	allPrecede := d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
-	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
-	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit
-	if c.Role == spec.Leader && (followsCrash || c.CurrentTerm > d.s.led) { // before the crash, it has not led that term either
-		return true
-	}
-	if n := c.CommitIndex; fitsLog && (allPrecede || n != 0 && n == d.s.commit) {
-		d.excuse(c, spec.HasCommit)
-	} else if c.Role == spec.Leader && d.use.showsBefore == 0 {
-		return true
-	}
-	return d.afterStep(*c, inRole(spec.Follower)).Role != spec.Follower
 }
 
 // isAfterStep reports whether the line says that its values are from after the step.
