@@ -231,6 +231,9 @@ func (m *majority) isLate() bool {
 	return m.late.Len() > 0 && 2*(1+m.early.Len()+m.late.Len()) > m.voters
 }
 
+// hasLateCopy reports whether a commit lacks a copy, and not only the answer for one.
+func (m *majority) hasLateCopy() bool { return m.index != 0 && 2*(1+m.early.Len()) <= m.voters }
+
 // isOutvoted reports whether the servers that have not voted for a rival are too few.
 func (m *majority) isOutvoted() bool { return 2*(m.voters-m.votedForOther.Len()) <= m.voters }
 

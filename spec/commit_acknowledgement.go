@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file gives a leader the acknowledgements of its followers, and checks its matchIndex against them.
 
 // handleAppendEntriesResponse lets the leader of a term count a follower's copy up to an index, whether a line shows the answer arriving
@@ -39,7 +41,7 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 		m.allowLowerMatch(k, msg)
 	}
 	if !showsMatch {
-		m.handleAppendEntriesResponse(s, msg.From, msg.Term, Any)
+		m.handleAppendEntriesResponse(s, msg.From, msg.Term, m.highestMatch(msg))
 		return
 	}
 	m.handleAppendEntriesResponse(s, msg.From, msg.Term, msg.Match)
@@ -48,6 +50,18 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 		k.Lo.raise(msg.Match, m.by)
 		m.checkWithinLeaderLog(s, msg)
 	}
+}
+
+// highestMatch returns the most that an answer without its matchIndex can acknowledge. If each step shows the log, that is the end of its sender's.
+func (m *Machine) highestMatch(msg *Message) uint64 {
+	if m.missing.causes || !conventions.HasStatesAfterSteps(&m.Group.Recording) {
+		return Any
+	}
+	follower := m.server(msg.From)
+	if l, isKnown := follower.logs.one(); isKnown && follower.term.is(msg.Term) {
+		return l.End
+	}
+	return Any
 }
 
 // allowLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old

@@ -86,7 +86,7 @@ func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != 
 // too, so they count only beside "term", which the manual's events call "currentTerm".
 func (l *line) hasKeysOfRecording() bool {
 	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
-	const common = 1<<keySeq | 1<<keyApplied | 1<<keySnapshotIndex | 1<<keyGranted
+	const common = 1<<keySeq | 1<<keySnapshotIndex
 	return l.keys&sure != 0 || l.documented.has(keyTerm) && (l.keys&common != 0 || l.documented.has(keyLastIndex) && !l.has(keyLog))
 }
 

@@ -22,6 +22,8 @@ type Recording struct {
 	doubts        []Doubt  // those that are open
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
+
+	hasWholeStates, hasEarlyStates bool
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -66,3 +68,15 @@ func ForgetCommands(r *Recording) { r.commands = nil }
 
 // MemoryOfReader returns the place where the readers of several files keep what they share.
 func MemoryOfReader(r *Recording) *any { return &r.reader }
+
+// NoteWholeState notes an event that has the whole state of its server, as a recording would. mayBeEarly says that some
+// have preceded their steps.
+func NoteWholeState(r *Recording, mayBeEarly bool) {
+	r.hasWholeStates, r.hasEarlyStates = true, mayBeEarly
+}
+
+// HasStatesAfterSteps reports whether there are such events, and none has preceded its step.
+func HasStatesAfterSteps(r *Recording) bool { return r.hasWholeStates && !r.hasEarlyStates }
+
+// HasWholeStates reports whether [NoteWholeState] was called.
+func HasWholeStates(r *Recording) bool { return r.hasWholeStates }

@@ -94,6 +94,19 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 	}
 }
 
+// takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
+func (d *decoder) takeLogOfRequest(c *spec.State) {
+	if d.readLog(c); !has(*c, spec.HasLastIndex) || d.l.isAfterStep() {
+		return
+	}
+	if c.LastIndex == d.s.end {
+		d.use.showsBefore |= spec.HasLastIndex
+	}
+	if d.use.showsBefore&spec.HasLastIndex != 0 && d.s.leads(c.CurrentTerm) {
+		d.observeBefore(c, logEnd)
+	}
+}
+
 // lastAccepted returns the last entry that the line acknowledges.
 func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry {
 	last := spec.Entry{Index: m.LogIndex + m.Entries}

@@ -1,18 +1,21 @@
 package plain
 
 import (
+	"fmt"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Under our header, a line with a server's whole state promises what a recording of states does: the server has had all those values
+// Under our header, or in a whole run, a line with a server's whole state promises what a recording of states does: the server has had all those values
 // at one time, and has stored them. An action beside them must not hide that. It leaves open only whether that time precedes the step.
 
 // isRecorded reports whether the current line names an action, and has such a state.
 func (d *decoder) isRecorded() bool {
 	l := d.l
-	isWhole := l.paths[names.Log] != "" && l.has(names.Commit) && l.role != spec.UnknownRole
-	return isWhole && d.headers != nil && l.namesAction() && !d.c.Epochs
+	isWhole := (l.paths[names.Log] != "" || l.hasNullLog) && l.has(names.Commit) && l.role != spec.UnknownRole
+	return isWhole && (d.headers != nil || d.c.WholeRun) && l.namesAction() && !d.c.Epochs
 }
 
 // takeStateBefore takes the state c that a server has left by the step on its line. Other programs may pick each value at another time.
@@ -24,16 +27,114 @@ func (d *decoder) takeStateBefore(c spec.State) {
 	}
 }
 
-// storeRecordedVote adds that the last term and vote of a server are on its disk, before it restarts.
-func (d *decoder) storeRecordedVote() {
-	if s := d.s; d.isRecorded() && s.vote != spec.Nil {
-		d.storeVote(spec.State{Has: spec.HasTerm | spec.HasVote, CurrentTerm: s.term, VotedFor: s.vote})
-	}
-}
-
 // showsNewGrant reports whether the line grants a vote, and its state c has a vote for another that no earlier line has cast.
 func (d *decoder) showsNewGrant(c spec.State) bool {
 	l, s := d.l, d.s
 	grants := l.event.Step == names.RequestVote && !l.event.Response && l.result == spec.Holds
 	return grants && c.VotedFor != spec.Nil && c.VotedFor != s.id && c.VotedFor != s.vote && c.CurrentTerm < d.messageTerm()
+}
+
+// recordedState is what a server's last such line has shown, beyond what the machine has got from it.
+type recordedState struct {
+	applied uint64 // since its last restart
+	term    uint64
+	leads   bool
+	vote    spec.ID
+	held    uint64 // the highest index that it has both acknowledged in that term and shown in its log
+}
+
+// beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
+func (d *decoder) beginRecordedState() {
+	l, was := d.l, d.s.recorded
+	if !d.isRecorded() {
+		return
+	}
+	if l.hasNullLog {
+		l.setText(names.Log, "[]")
+	}
+	if d.c.WholeRun || was.vote == spec.Nil || l.event.Step.Topic() == names.OfProcess {
+		return
+	}
+	if c := d.recordedVote(); has(c, spec.HasVote) && c.CurrentTerm == was.term && c.VotedFor != was.vote {
+		d.record(spec.Observe, c)
+	}
+}
+
+// recordedVote returns the term and the vote on the current line.
+func (d *decoder) recordedVote() spec.State {
+	c := inTerm(d.l.number[d.l.first(names.NewTerm, names.OwnTerm, names.Term)])
+	if d.l.has(names.Vote) {
+		d.showsVote(&c)
+	}
+	return c
+}
+
+// followRecordedState compares the current line with the last one of its server, once its steps are made.
+func (d *decoder) followRecordedState() {
+	l, s, was := d.l, d.s, d.s.recorded
+	restarts := l.event.Step.Topic() == names.OfProcess
+	if restarts {
+		s.recorded.applied = 0
+	}
+	if !d.isRecorded() {
+		return
+	}
+	conventions.NoteWholeState(&d.c.Recording, d.c.logsEarly || d.c.earlyHandler != "")
+	if was.term != s.term {
+		was = recordedState{applied: was.applied}
+	}
+	s.recorded = recordedState{term: s.term, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
+	if was.leads && s.recorded.leads && !d.c.WholeRun {
+		d.showLeadership()
+	}
+	d.followRecordedVote(was.vote)
+	d.followHeldEntries(was.held)
+	if l.has(names.Applied) && !restarts {
+		d.followApplied(was.applied)
+	}
+}
+
+// followRecordedVote adds that a new vote is on disk.
+func (d *decoder) followRecordedVote(was spec.ID) {
+	s, c := d.s, d.recordedVote()
+	if c.CurrentTerm != s.term || c.VotedFor != s.vote || s.vote == spec.Nil {
+		return
+	}
+	if s.recorded.vote = s.vote; s.vote == was {
+		return
+	}
+	if d.storeVote(c); s.recorded.leads { // see [decoder.showLeadership]
+		setRole(&d.last.After, spec.Leader)
+	}
+}
+
+// followHeldEntries doubts a log that has lost an acknowledged entry. The machine would assume that a request without a line has removed it.
+func (d *decoder) followHeldEntries(was uint64) {
+	s := d.s
+	if s.writes.term == s.term && s.writes.reach != spec.Any && s.endTerm == s.term {
+		s.recorded.held = min(s.writes.reach, s.end)
+	}
+	if s.end < was {
+		d.raise("lost entry", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log has lost that entry", d.c.NameOf(s.id), was, s.term))
+	}
+}
+
+// followApplied gives lastApplied to the machine only if it falls, since it may run ahead of the lines of the applied entries.
+func (d *decoder) followApplied(was uint64) {
+	applied := d.position(names.Applied)
+	if d.s.recorded.applied = applied; applied < was {
+		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: was}
+		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: applied}
+	}
+}
+
+// showLeadership gives each step of a line the role of a server that leads one term before and after it. Otherwise the machine would allow
+// for a missing step down between them.
+func (d *decoder) showLeadership() {
+	for a := d.head; a != nil && d.last != nil; a = a.Then {
+		if a.Server == d.s.id && a.Flags&spec.Durable == 0 {
+			setTerm(&a.After, d.s.term)
+			setRole(&a.After, spec.Leader)
+		}
+	}
 }

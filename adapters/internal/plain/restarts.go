@@ -58,18 +58,15 @@ func (d *decoder) starts(c spec.State) {
 	}
 }
 
-// showsLoadedState reports whether a Restart under our header has a whole state c from after the crash, as a recording of states would.
+// showsLoadedState reports whether the recorded state c of a Restart must be from after the crash.
 func (d *decoder) showsLoadedState(c spec.State) bool {
 	switch {
 	case !d.isRecorded():
 		return false
 	case c.CommitIndex < d.s.commit, c.Role == spec.Leader && d.use.showsAfter&spec.HasCommit != 0 && d.c.Complete:
 		return true
-	case d.c.WholeRun:
-		return false
 	}
-	isLikeItsWin := c.Role == spec.Leader && d.c.roleAtWin == spec.Leader && c.CommitIndex == 0 && !d.c.restartsPrecede
-	return isLikeItsWin || d.use.endsRole && !d.c.logsEarly
+	return !d.c.WholeRun && d.use.endsRole && !d.c.logsEarly
 }
 
 // restartsInRole reports whether a Restart with the state c leaves a candidate or a leader. If the line repeats its server's commit index,
@@ -92,7 +89,7 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 
 // actionsPrecede reports whether the program's other actions show the role from before their steps.
 func (d *decoder) actionsPrecede() bool {
-	return d.c.roleAtWin == spec.Candidate || d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0
+	return d.c.roleAtWin == spec.Candidate || d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0 && !(d.c.roleAtWin == spec.Leader && d.isRecorded())
 }
 
 const keptRole = "restart as leader"
@@ -156,7 +153,6 @@ func (d *decoder) restart(c spec.State) {
 		d.ask(path, fmt.Sprintf("at this restart %q is below the commit index %d. If it is not the length of the log, map it to ignore. If it is",
 			path, s.commit), fmt.Sprintf("keys: {%q: logLength}", keyInEvent(path, l.title)))
 	}
-	d.storeRecordedVote()
 	d.step(spec.Restart, c)
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
 	s.hasStopped, s.restartsNext, s.inherited = false, false, 0
