@@ -52,14 +52,19 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 	}
 }
 
-// highestMatch returns the most that an answer without its matchIndex can acknowledge. If each step shows the log, that is the end of its sender's.
+// highestMatch returns the most that an answer without its matchIndex can acknowledge. If each step shows its server's log, that is no
+// more than either end holds.
 func (m *Machine) highestMatch(msg *Message) uint64 {
-	if m.missing.causes || !conventions.HasStatesAfterSteps(&m.Group.Recording) {
+	lines := &m.Group.Recording
+	if m.missing.causes || !conventions.HasWholeStates(lines) {
 		return Any
 	}
 	follower := m.server(msg.From)
-	if l, isKnown := follower.logs.one(); isKnown && follower.term.is(msg.Term) {
+	switch l, isKnown := follower.logs.one(); {
+	case isKnown && follower.term.is(msg.Term) && conventions.LogsFollowWrites(lines):
 		return l.End
+	case m.action.Kind == Receive && m.action.shows(HasLastIndex):
+		return m.action.After.LastIndex
 	}
 	return Any
 }

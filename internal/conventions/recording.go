@@ -23,7 +23,7 @@ type Recording struct {
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
 
-	hasWholeStates, hasEarlyStates bool
+	hasWholeStates, logsFollowWrites bool
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -69,14 +69,14 @@ func ForgetCommands(r *Recording) { r.commands = nil }
 // MemoryOfReader returns the place where the readers of several files keep what they share.
 func MemoryOfReader(r *Recording) *any { return &r.reader }
 
-// NoteWholeState notes an event that has the whole state of its server, as a recording would. mayBeEarly says that some
-// have preceded their steps.
-func NoteWholeState(r *Recording, mayBeEarly bool) {
-	r.hasWholeStates, r.hasEarlyStates = true, mayBeEarly
-}
+// NoteWholeState notes an event that has the whole state of its server, as a recording would.
+func NoteWholeState(r *Recording) { r.hasWholeStates = true }
 
-// HasStatesAfterSteps reports whether there are such events, and none has preceded its step.
-func HasStatesAfterSteps(r *Recording) bool { return r.hasWholeStates && !r.hasEarlyStates }
+// NoteLogAfterWrite notes that such an event has handled a request, and has the entries of that request in its log.
+func NoteLogAfterWrite(r *Recording) { r.logsFollowWrites = true }
+
+// LogsFollowWrites reports whether [NoteLogAfterWrite] was called.
+func LogsFollowWrites(r *Recording) bool { return r.logsFollowWrites }
 
 // HasWholeStates reports whether [NoteWholeState] was called.
 func HasWholeStates(r *Recording) bool { return r.hasWholeStates }

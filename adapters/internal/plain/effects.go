@@ -43,6 +43,9 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	if early&(spec.HasRole|spec.HasTerm) != 0 && d.l.event.IsMessage() {
 		d.s.earlyRole = c.Role
 	}
+	if early&spec.HasRole != 0 && c.Role == spec.Leader { // its win has had its effect
+		d.confirmEffect(c)
+	}
 	if early != 0 {
 		d.noteEarlyValues(c, early)
 	}
@@ -268,7 +271,7 @@ func (d *decoder) sharesHabit(early spec.StateFields) bool {
 	if *first == "" && early&(spec.HasTerm|spec.HasVote) != 0 {
 		*first = d.l.title
 	}
-	return *first != "" && *first != d.l.title
+	return *first != "" && *first != d.l.title || d.l.event.Resigns && d.c.roleAtWin == spec.Candidate
 }
 
 const wholeState = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit | spec.HasLastIndex

@@ -34,13 +34,24 @@ func (d *decoder) showsNewGrant(c spec.State) bool {
 	return grants && c.VotedFor != spec.Nil && c.VotedFor != s.id && c.VotedFor != s.vote && c.CurrentTerm < d.messageTerm()
 }
 
+// passesRequestOn reports whether a ClientRequest with the state c has reached a server that does not lead, and has left its log as it was.
+func (d *decoder) passesRequestOn(c spec.State) bool {
+	if !d.isRecorded() || c.Role == spec.Leader {
+		return false
+	}
+	d.readLog(&c)
+	return c.LastIndex <= max(d.s.end, d.s.unwritten.last.Index) || !d.s.hasTerm && !d.c.WholeRun
+}
+
 // recordedState is what a server's last such line has shown, beyond what the machine has got from it.
 type recordedState struct {
-	applied uint64 // since its last restart
-	term    uint64
-	leads   bool
-	vote    spec.ID
-	held    uint64 // the highest index that it has both acknowledged in that term and shown in its log
+	applied  uint64 // since its last restart
+	term     uint64
+	leads    bool
+	vote     spec.ID
+	snapshot spec.Entry // its last one
+	end      uint64     // of its log
+	held     uint64     // the highest index that it has both acknowledged in that term and shown in its log
 }
 
 // beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
@@ -52,10 +63,15 @@ func (d *decoder) beginRecordedState() {
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
 	}
-	if d.c.WholeRun || was.vote == spec.Nil || l.event.Step.Topic() == names.OfProcess {
+	if d.c.WholeRun || l.event.Step.Topic() == names.OfProcess {
 		return
 	}
-	if c := d.recordedVote(); has(c, spec.HasVote) && c.CurrentTerm == was.term && c.VotedFor != was.vote {
+	c := d.recordedVote()
+	if d.s.hasJustEntered && l.role == spec.Follower && c.CurrentTerm == d.s.term { // its last line was within that step
+		conventions.Settle(&d.c.Recording, d.ownAction("step down"))
+	}
+	hasVoted := was.vote != spec.Nil && c.CurrentTerm == was.term
+	if hasVoted && has(c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
 	}
 }
@@ -79,16 +95,19 @@ func (d *decoder) followRecordedState() {
 	if !d.isRecorded() {
 		return
 	}
-	conventions.NoteWholeState(&d.c.Recording, d.c.logsEarly || d.c.earlyHandler != "")
+	conventions.NoteWholeState(&d.c.Recording)
 	if was.term != s.term {
-		was = recordedState{applied: was.applied}
+		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
-	s.recorded = recordedState{term: s.term, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
+	s.recorded = recordedState{term: s.term, end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
+	if l.number[names.SnapshotIndex] > 0 {
+		d.followSnapshot(was)
+	}
 	if l.has(names.Applied) && !restarts {
 		d.followApplied(was.applied)
 	}
@@ -116,6 +135,23 @@ func (d *decoder) followHeldEntries(was uint64) {
 	}
 	if s.end < was {
 		d.raise("lost entry", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log has lost that entry", d.c.NameOf(s.id), was, s.term))
+	}
+}
+
+// followSnapshot adds a new snapshot of entries that the server has held. Any other one comes from a leader, or from its disk.
+func (d *decoder) followSnapshot(was recordedState) {
+	l := d.l
+	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
+	d.s.recorded.snapshot = now
+	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
+	switch {
+	case now == was.snapshot, now.Index > was.end, isLoaded:
+	case now.Index > d.position(names.Commit):
+		a := d.add(spec.TakeSnapshot)
+		a.Index, a.Term = now.Index, now.Term
+		d.showsBareCommit(&a.After)
+	default: // as a step it would need lines for the applied entries
+		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: now.Index, SnapshotTerm: now.Term}
 	}
 }
 

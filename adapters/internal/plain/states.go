@@ -258,7 +258,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.rememberVote(c.VotedFor)
 	}
 	if has(c, spec.HasCommit) {
-		s.commit, s.commitTerm = c.CommitIndex, 0
+		s.commit, s.commitTerm, s.countsNext = c.CommitIndex, 0, false
 		d.shared().committed = max(d.shared().committed, s.commit)
 		if s.role == spec.Leader {
 			s.commitTerm = s.term

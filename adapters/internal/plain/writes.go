@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -18,6 +19,7 @@ type writes struct {
 	end         uint64 // of its log, as shown up to the last of them
 	hasSnapshot bool   // one may have brought entries since
 
+	offered      uint64 // the highest index that its requests can have had, by the logs of their senders
 	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
 	endShownIn   uint64 // the last term in which a line has shown the end of the log
 }
@@ -89,4 +91,23 @@ func (d *decoder) showsWrite(c spec.State, last spec.Entry) bool {
 // writesNothing reports whether the current line has no entries between its prevLogIndex and the last one that it accepts.
 func (d *decoder) writesNothing(last spec.Entry) bool {
 	return last.Index == 0 || d.l.has(names.PrevIndex) && d.position(names.PrevIndex) >= last.Index
+}
+
+// followOffers looks for a log that is longer than any earlier request explains. The line of its handler then follows the write, even if
+// it does not show which entries have arrived.
+func (d *decoder) followOffers(x exchange) {
+	s, leader := d.s, x.peer
+	if x.request != spec.AppendEntriesRequest || !d.isRecorded() || !d.l.event.Receives {
+		return
+	}
+	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
+		conventions.NoteLogAfterWrite(&d.c.Recording)
+	}
+	offered := leader.end
+	if u := d.uses["ClientRequest"]; leader.endTerm < leader.term || u == nil || u.showsBefore != 0 { // its last entry may be on no line yet
+		offered++
+	}
+	if s.writes.offered = max(s.writes.offered, offered); !leader.leads(d.messageTerm()) && x.result != spec.Fails {
+		s.writes.offered = spec.Any
+	}
 }
