@@ -80,6 +80,19 @@ func (r *reader) noteRecording(l *line) {
 	}
 }
 
+// testAnswer ends a recording at a state that contradicts the answer beside it. That state precedes its step, or only its message shows a
+// fault. One file of several stays a recording, since the readers of the others would not follow.
+func (r *reader) testAnswer(l *line, text []byte) {
+	if r.keepsStates && !r.in.IsMember && (r.willEndRecording || r.contradictsAnswer(l, text)) {
+		r.keepsStates = false
+		r.noteEvent(ofState)
+	}
+}
+
+func (r *reader) contradictsAnswer(l *line, text []byte) bool {
+	return l.isEvent && l.shape == ofState && r.events.ContradictsAnswer(text)
+}
+
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
 
 // hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
@@ -124,6 +137,8 @@ func (r *reader) lookAhead(head [][]byte) {
 		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
 			break
 		}
+		needsStates := l.keys&(ofDisk|keyConfig.bit()) != 0 // events could accuse the earlier lines
+		r.willEndRecording = r.willEndRecording || r.keepsStates && !needsStates && r.contradictsAnswer(&l, text)
 		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
 	}
 	if hasEvent[ofAction] {

@@ -44,7 +44,10 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 		return
 	}
 	isMissing := d.misses(shown, last)
+	hidesEntries := x.result == spec.Holds && !d.l.hasAny(names.Match, names.Entries, names.Count)
 	switch {
+	case hidesEntries && d.c.earlyHandler != "" && d.isRecorded() && !conventions.LogsFollowWrites(&d.c.Recording): // like the other handlers
+		d.observeBefore(c, logEnd)
 	case x.result == spec.Unknown:
 		if isMissing && d.use.showsBefore&spec.HasLastIndex != 0 { // it may write now, and answer a later copy
 			d.s.writes.accept(spec.Message{Has: spec.MsgMatch, Term: m.Term, Match: last.Index}, spec.Message{}, shown.LastIndex)

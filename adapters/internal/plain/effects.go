@@ -176,6 +176,14 @@ func (d *decoder) followsUpdate() bool {
 	return sender != nil && sender.id == d.s.updatedBy
 }
 
+// learnTiming is for an action that need not change a variable. It may precede its step until one of its lines shows a change.
+func (u *use) learnTiming(field spec.StateFields, showsChange bool) {
+	if showsChange {
+		u.showsAfter |= field
+	}
+	u.showsBefore = (u.showsBefore | field) &^ (u.showsAfter & field)
+}
+
 // followsWrite reports whether the action has shown the log from after its step.
 func (u *use) followsWrite() bool { return u.showsAfter&spec.HasLastIndex != 0 }
 
