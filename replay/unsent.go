@@ -70,6 +70,10 @@ func (l *lines) followSends(a *spec.Action) {
 	b, m := &l.sends, a.Message
 	isRequest := m.Type == spec.RequestVoteRequest || m.Type == spec.AppendEntriesRequest
 	isAnswer := m.Type == spec.RequestVoteResponse || m.Type == spec.AppendEntriesResponse
+	getsHeartbeat := m.Type == spec.HeartbeatRequest && a.Kind == spec.Receive
+	if term := l.writer(a.Server).at.term; b.isWhole && getsHeartbeat && m.Term < term { // its refusal has the later term
+		b.add(envelope(spec.AppendEntriesResponse, m.To, m.From, term))
+	}
 	if !b.isWhole || !isRequest && !isAnswer {
 		return
 	}

@@ -44,10 +44,11 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 		m.handleAppendEntriesResponse(s, msg.From, msg.Term, m.highestMatch(msg))
 		return
 	}
-	m.handleAppendEntriesResponse(s, msg.From, msg.Term, msg.Match)
+	match := min(msg.Match, m.heldBySender(msg))
+	m.handleAppendEntriesResponse(s, msg.From, msg.Term, match)
 	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
 	if m.by.kind() == Receive {
-		k.Lo.raise(msg.Match, m.by)
+		k.Lo.raise(match, m.by)
 		m.checkWithinLeaderLog(s, msg)
 	}
 }
@@ -55,16 +56,20 @@ func (m *Machine) receiveAcknowledgement(s *server, msg *Message) {
 // highestMatch returns the most that an answer without its matchIndex can acknowledge. If each step shows its server's log, that is no
 // more than either end holds.
 func (m *Machine) highestMatch(msg *Message) uint64 {
-	lines := &m.Group.Recording
-	if m.missing.causes || !conventions.HasWholeStates(lines) {
+	if !m.missing.causes && conventions.HasWholeStates(&m.Group.Recording) && m.action.Kind == Receive && m.action.shows(HasLastIndex) {
+		return min(m.heldBySender(msg), m.action.After.LastIndex)
+	}
+	return m.heldBySender(msg)
+}
+
+// heldBySender returns where the log ends from which an answer comes, if each write has had its line by now. Otherwise it returns Any.
+func (m *Machine) heldBySender(msg *Message) uint64 {
+	if m.missing.causes || !conventions.LogsFollowWrites(&m.Group.Recording) || msg.From == msg.To {
 		return Any
 	}
 	follower := m.server(msg.From)
-	switch l, isKnown := follower.logs.one(); {
-	case isKnown && follower.term.is(msg.Term) && conventions.LogsFollowWrites(lines):
+	if l, isKnown := follower.logs.one(); isKnown && follower.term.Lo.N <= msg.Term { // a later leader may have truncated it
 		return l.End
-	case m.action.Kind == Receive && m.action.shows(HasLastIndex):
-		return m.action.After.LastIndex
 	}
 	return Any
 }

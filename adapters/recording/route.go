@@ -2,6 +2,7 @@ package recording
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -80,17 +81,13 @@ func (r *reader) noteRecording(l *line) {
 	}
 }
 
-// testAnswer ends a recording at a state that contradicts the answer beside it. That state precedes its step, or only its message shows a
-// fault. One file of several stays a recording, since the readers of the others would not follow.
-func (r *reader) testAnswer(l *line, text []byte) {
-	if r.keepsStates && !r.in.IsMember && (r.willEndRecording || r.contradictsAnswer(l, text)) {
+// testAnswers makes events of a recording if one of its first states contradicts the answer beside it. That state precedes its step, or only
+// its message shows a fault. One file of several stays a recording, since the readers of the others would not follow.
+func (r *reader) testAnswers() {
+	if r.hasContradiction && r.keepsStates && !r.in.IsMember && !r.seen[ofState] {
 		r.keepsStates = false
 		r.noteEvent(ofState)
 	}
-}
-
-func (r *reader) contradictsAnswer(l *line, text []byte) bool {
-	return l.isEvent && l.shape == ofState && r.events.ContradictsAnswer(text)
 }
 
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
@@ -126,6 +123,7 @@ func (r *reader) noteEvent(s shape) {
 // lookAhead searches the first lines of a file for one that can only be an event, so that the lines before it go to the same reader.
 func (r *reader) lookAhead(head [][]byte) {
 	var hasEvent [numShapes]bool
+	config, needsStates := "", false // as events, a lagging disk or a change of the voters would be accused
 	for _, text := range head {
 		o := r.lineFormat().Parse(string(text))
 		l, isValid := o.Fields, o.Syntax == jsonline.Valid
@@ -137,8 +135,11 @@ func (r *reader) lookAhead(head [][]byte) {
 		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
 			break
 		}
-		needsStates := l.keys&(ofDisk|keyConfig.bit()) != 0 // events could accuse the earlier lines
-		r.willEndRecording = r.willEndRecording || r.keepsStates && !needsStates && r.contradictsAnswer(&l, text)
+		if l.shape == ofState {
+			config = cmp.Or(config, l.text(keyConfig))
+			needsStates = needsStates || l.keys&ofDisk != 0 || l.text(keyConfig) != config
+			r.hasContradiction = !needsStates && (r.hasContradiction || r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text))
+		}
 		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
 	}
 	if hasEvent[ofAction] {

@@ -194,6 +194,9 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 func (d *decoder) noteLateLog() {
 	d.use.showsAfter |= spec.HasLastIndex
 	d.c.showsAfter |= spec.HasLastIndex
+	if d.l.event.IsMessage() && d.isRecorded() {
+		conventions.NoteLogAfterWrite(&d.c.Recording)
+	}
 }
 
 // observeBefore moves some variables from the state c of a line into a step before it.

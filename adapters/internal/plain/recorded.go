@@ -3,8 +3,6 @@ package plain
 import (
 	"fmt"
 
-	"github.com/tidwall/gjson"
-
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -34,20 +32,6 @@ func (d *decoder) showsNewGrant(c spec.State) bool {
 	l, s := d.l, d.s
 	grants := l.event.Step == names.RequestVote && !l.event.Response && l.result == spec.Holds
 	return grants && c.VotedFor != spec.Nil && c.VotedFor != s.id && c.VotedFor != s.vote && c.CurrentTerm < d.messageTerm()
-}
-
-// passesRequestOn reports whether a ClientRequest with the state c has reached a server that does not lead, and may have left its log as it was.
-func (d *decoder) passesRequestOn(c spec.State) bool {
-	d.readLog(&c)
-	switch {
-	case c.Role == spec.UnknownRole, c.Role == spec.Leader, !has(c, spec.HasLastIndex):
-		return false
-	case c.LastIndex <= max(d.s.end, d.s.unwritten.last.Index):
-		return true
-	}
-	leader := d.leaderOf(c.LastTerm)
-	mayBeOfLeader := !d.c.Complete || leader == nil && !d.c.WholeRun || leader != nil && leader != d.s && c.LastIndex <= leader.end
-	return d.isRecorded() && (mayBeOfLeader || d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording))
 }
 
 // recordedState is what a server's last such line has shown, beyond what the machine has got from it.
@@ -182,24 +166,4 @@ func (d *decoder) showLeadership() {
 			setRole(&a.After, spec.Leader)
 		}
 	}
-}
-
-// contradictsAnswer reports whether a line says yes to a request, and its whole state lacks the effect of that.
-func (l *line) contradictsAnswer() bool {
-	term := l.number[l.first(names.OwnTerm, names.Term)]
-	switch {
-	case l.result != spec.Holds, l.event.Response, l.pre, !l.has(names.MessageTerm), !l.has(names.From):
-		return false
-	case l.event.Step == names.RequestVote:
-		return term != l.number[names.MessageTerm] || l.has(names.Vote) && l.text(names.Vote) != l.text(names.From)
-	case l.event.Step != names.AppendEntries, l.negative[names.PrevIndex]:
-		return false
-	}
-	log := gjson.Parse(l.text(names.Log)).Array()
-	end := max(l.number[names.LastIndex], l.number[names.OwnLastIndex], l.number[names.SnapshotIndex]+max(uint64(len(log)), l.number[names.Length]))
-	if len(log) > 0 {
-		end = max(end, log[len(log)-1].Get("index").Uint())
-	}
-	entries := gjson.Get(l.text(names.Entries), "#").Uint()
-	return term < l.number[names.MessageTerm] || entries > 0 && end < l.number[names.PrevIndex]+entries
 }

@@ -272,6 +272,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 // rememberEnd notes where the log in c ends.
 func (d *decoder) rememberEnd(c spec.State) {
 	if has(c, spec.HasLastIndex) {
+		d.testForwarded(c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
 	}
 	d.testUnwritten(c)
