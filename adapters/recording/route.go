@@ -9,6 +9,8 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -90,6 +92,14 @@ func (r *reader) testAnswers() {
 	}
 }
 
+// doubtAnswer keeps a whole run from passing if such a line has been read as a state, without its message.
+func (r *reader) doubtAnswer(l *line, rec *ingest.Record) {
+	if g := r.group; l.isEvent && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
+		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref),
+			Why: "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"})
+	}
+}
+
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
 
 // hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
@@ -132,6 +142,9 @@ func (r *reader) lookAhead(head [][]byte) {
 			continue
 		}
 		r.noteRecording(&l)
+		if l.shape == ofHeader && gjson.GetBytes(text, "conventions.inOrder").Bool() { // only the reader of states allows for equal times
+			r.keepsStates = true
+		}
 		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
 			break
 		}

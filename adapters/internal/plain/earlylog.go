@@ -44,7 +44,7 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 		return
 	}
 	isMissing := d.misses(shown, last)
-	hidesEntries := x.result == spec.Holds && !d.l.hasAny(names.Match, names.Entries, names.Count)
+	hidesEntries := x.result == spec.Holds && !isMissing && !d.l.hasAny(names.Entries, names.Count)
 	switch {
 	case hidesEntries && d.c.earlyHandler != "" && d.isRecorded() && !conventions.LogsFollowWrites(&d.c.Recording): // like the other handlers
 		d.observeBefore(c, logEnd)
@@ -128,7 +128,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	mayHaveNoOp := d.l.event.Step == names.ClientRequest && s.firstOwn == 0 && c.LastIndex == s.end+1                       // that needs no line
 	endsAtLastWrite := s.writes.reach != 0 && c.LastIndex == s.writes.reach && c.LastIndex < s.end && d.l.event.IsMessage() // which may have removed the rest
 	mayLackLines := !d.c.WholeRun && c.LastIndex > min(s.end, cmp.Or(s.writes.reach, s.end)) && c.LastIndex < last.Index && d.c.showsAfter&spec.HasLastIndex == 0
-	mayLackLines = mayLackLines || !d.c.WholeRun && d.isRecorded() && (!d.c.Complete || s.writes.endShownIn == 0)
+	hidesStateBefore := !d.c.WholeRun && d.isRecorded() && (!d.c.Complete || s.writes.endShownIn == 0)
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
@@ -137,7 +137,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore && d.c.earlyHandler == "": // handlers show their effects
 		return false
 	case isUnchanged && c.LastTerm == 0 && mayDropOwnEntries && last.Term < d.messageTerm(): // no line shows the conflict, so the next step decides
-	case d.misses(c, last) && (isUnchanged || endsAtLastWrite || mayHaveNoOp || mayLackLines):
+	case d.misses(c, last) && (isUnchanged || endsAtLastWrite || mayHaveNoOp || mayLackLines || hidesStateBefore):
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false

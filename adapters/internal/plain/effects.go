@@ -130,7 +130,8 @@ func (d *decoder) followOldVote(x exchange, c *spec.State) {
 	case x.result == spec.Unknown: // only the state shows a vote
 	case c.CurrentTerm > s.term && c.VotedFor == s.vote:
 		s.oldVote, s.oldVoteIn = s.vote, c.CurrentTerm
-		if !d.c.WholeRun { // otherwise [decoder.afterStep] decides
+		mayChange := c.VotedFor != spec.Nil || x.result == spec.Holds && !x.asks && x.request == spec.RequestVoteRequest
+		if mayChange && !d.c.WholeRun { // otherwise [decoder.afterStep] decides
 			forget(c, spec.HasVote)
 		}
 	case c.CurrentTerm == s.oldVoteIn && s.oldVote != spec.Nil && s.vote == spec.Nil && cmp.Or(c.VotedFor, s.oldVote) != s.oldVote:

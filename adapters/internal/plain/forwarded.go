@@ -22,7 +22,7 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	}
 	leader := d.leaderOf(c.LastTerm)
 	mayBeOfLeader := !d.c.Complete || leader == nil && !d.c.WholeRun || leader != nil && leader != d.s && c.LastIndex <= leader.end
-	return d.isRecorded() && (mayBeOfLeader || d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording))
+	return (d.isRecorded() || d.headers != nil) && (mayBeOfLeader || d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording))
 }
 
 // testForwarded doubts the log in c, if it has grown since such a request, and no leader has brought the new entry.

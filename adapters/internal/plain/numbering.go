@@ -73,7 +73,10 @@ func (d *decoder) learnNumbering() {
 	if l.has(names.Length) {
 		d.suppose(conventions.DummyEntry, d.lengthHasDummy())
 	}
-	if l.number[names.SnapshotIndex] > 0 {
+	if d.showsSnapshot() {
+		if l.number[names.SnapshotIndex] == 0 {
+			d.countsFromZero(conventions.IndexesFromZero)
+		}
 		d.learn(conventions.Compaction, true)
 	}
 }
@@ -143,4 +146,11 @@ func (d *decoder) dropCounter() {
 func (n *counter) countsLines() bool {
 	const enough = 2 // one line that is about no entry may show the end of an empty log
 	return !n.disproved && n.others >= enough
+}
+
+// showsSnapshot reports whether the line has one. If commits count from 0, index 0 with a term is the first entry.
+func (d *decoder) showsSnapshot() bool {
+	l := d.l
+	endsAtZero := l.number[names.SnapshotTerm] > 0 && l.isZero(names.SnapshotIndex) && d.holds(conventions.CommitsFromZero) && !d.c.Epochs
+	return l.number[names.SnapshotIndex] > 0 || endsAtZero
 }

@@ -11,11 +11,15 @@ import (
 // Under our header, or in a whole run, a line with a server's whole state promises what a recording of states does: the server has had all those values
 // at one time, and has stored them. An action beside them must not hide that. It leaves open only whether that time precedes the step.
 
-// isRecorded reports whether the current line names an action, and has such a state.
+// isRecorded reports whether the current line names an action or a snapshot, and has such a state.
 func (d *decoder) isRecorded() bool {
 	l := d.l
-	isWhole := (l.paths[names.Log] != "" || l.hasNullLog) && l.has(names.Commit) && l.role != spec.UnknownRole
-	return isWhole && (d.headers != nil || d.c.WholeRun) && l.namesAction() && !d.c.Epochs
+	if !l.has(names.Commit) || l.role == spec.UnknownRole {
+		return false
+	}
+	hasEnd := l.has(names.Term) && !l.has(names.OwnTerm) && l.hasAny(names.OwnLastIndex, names.LastIndex) // a recording has that only beside "term"
+	isWhole := l.paths[names.Log] != "" || l.hasNullLog || hasEnd
+	return isWhole && (d.headers != nil || d.c.WholeRun) && (l.namesAction() || l.event.Step == names.Snapshot) && !d.c.Epochs
 }
 
 // takeStateBefore takes the state c that a server has left by the step on its line. Other programs may pick each value at another time.
@@ -98,7 +102,7 @@ func (d *decoder) followRecordedState() {
 	}
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
-	if l.number[names.SnapshotIndex] > 0 {
+	if d.showsSnapshot() {
 		d.followSnapshot(was)
 	}
 	if l.has(names.Applied) && !restarts {
@@ -137,15 +141,21 @@ func (d *decoder) followSnapshot(was recordedState) {
 	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
 	d.s.recorded.snapshot = now
 	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
-	switch {
-	case now == was.snapshot, now.Index > was.end, isLoaded:
-	case now.Index > d.position(names.Commit):
-		a := d.add(spec.TakeSnapshot)
-		a.Index, a.Term = now.Index, now.Term
-		d.showsBareCommit(&a.After)
-	default: // as a step it would need lines for the applied entries
-		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: now.Index, SnapshotTerm: now.Term}
+	if now != was.snapshot && now.Index <= was.end && !isLoaded {
+		d.addRecordedSnapshot(now)
 	}
+}
+
+// addRecordedSnapshot adds a server's own snapshot. The step TakeSnapshot needs lines for the applied entries, so it stands only for one
+// that its own line refutes.
+func (d *decoder) addRecordedSnapshot(last spec.Entry) {
+	if last.Index <= d.position(names.Commit) {
+		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
+		return
+	}
+	a := d.add(spec.TakeSnapshot)
+	a.Index, a.Term = last.Index, last.Term
+	d.showsBareCommit(&a.After)
 }
 
 // followApplied gives lastApplied to the machine only if it falls, since it may run ahead of the lines of the applied entries.

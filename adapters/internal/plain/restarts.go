@@ -27,6 +27,7 @@ func (d *decoder) stops(c spec.State) {
 // starts reads a line that may say that its server has started.
 func (d *decoder) starts(c spec.State) {
 	l, shown := d.l, c
+	d.s.loadedCommit = c.CommitIndex
 	isLikely := l.event.Certainty == names.Likely
 	keepsRole := c.Role == spec.Leader
 	isAfterCrash := d.showsLoadedState(c)
@@ -89,7 +90,8 @@ func (d *decoder) restartsInRole(c *spec.State) bool {
 
 // actionsPrecede reports whether the program's other actions show the role from before their steps.
 func (d *decoder) actionsPrecede() bool {
-	return d.c.roleAtWin == spec.Candidate || d.c.logsEarly && d.c.showsAfter&spec.HasRole == 0 && !(d.c.roleAtWin == spec.Leader && d.isRecorded())
+	showsNewRole := d.c.showsAfter&spec.HasRole != 0 || d.c.roleAtWin == spec.Leader && d.isRecorded()
+	return d.c.roleAtWin == spec.Candidate || d.c.logsEarly && !showsNewRole
 }
 
 const keptRole = "restart as leader"

@@ -98,7 +98,13 @@ func (d *decoder) writesNothing(last spec.Entry) bool {
 // it does not show which entries have arrived.
 func (d *decoder) followOffers(x exchange) {
 	s, leader := d.s, x.peer
-	if x.request != spec.AppendEntriesRequest || !d.isRecorded() || !d.l.event.Receives {
+	if x.request != spec.AppendEntriesRequest || !d.isRecorded() {
+		return
+	}
+	if !d.l.event.Receives { // a server writes before it sends its answer
+		if d.l.event.Response && d.l.event.Sends {
+			conventions.NoteLogAfterWrite(&d.c.Recording)
+		}
 		return
 	}
 	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {

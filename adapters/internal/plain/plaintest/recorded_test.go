@@ -1,6 +1,7 @@
 package plaintest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -28,5 +29,24 @@ func TestRealWholeStates(t *testing.T) {
 		require.NoError(t, check.Each(src, func(line []byte) { lines = append(lines, string(line)+"\n") }))
 		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{"all": strings.Join(lines, "")}), check.Options{}))
 		assert.Equal(t, want, got, "%s: %s", name, detail)
+	}
+}
+
+// TestRecordingWithOneClock: files whose headers promise one clock are one file, also if their states note messages. A vote must precede its win,
+// but equal times prove nothing.
+func TestRecordingWithOneClock(t *testing.T) {
+	const header = `{"tracecheck":1,"voters":["a","b"],"wholeRun":true,"conventions":{"inOrder":true}}` + "\n"
+	line := func(second int, server, action, role string, term int, rest string) string {
+		return fmt.Sprintf(`{"time":%d,"server":%q,"action":%q,"role":%q,"currentTerm":%d,"commitIndex":0,"log":[],%s}`+"\n",
+			1700000000+second, server, action, role, term, rest)
+	}
+	for votedAt, isAccused := range map[int]bool{4: false, 5: false, 6: true} {
+		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{
+			"a": header + line(1, "a", "Restart", "follower", 0, `"votedFor":null`) +
+				line(3, "a", "Timeout", "candidate", 1, `"votedFor":"a"`) + line(5, "a", "BecomeLeader", "leader", 1, `"votedFor":"a"`),
+			"b": header + line(2, "b", "Restart", "follower", 0, `"votedFor":null`) +
+				line(votedAt, "b", "HandleRequestVoteRequest", "follower", 1, `"votedFor":"a","from":"a","messageTerm":1,"voteGranted":true`),
+		}), check.Options{}))
+		assert.Equal(t, isAccused, strings.HasPrefix(got, "violation"), "vote at %d: %s %s", votedAt, got, detail)
 	}
 }
