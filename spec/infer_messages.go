@@ -227,7 +227,7 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	}
 	s.received.followAnswers(a)
 	m.implyVote(s, term)
-	showsStoredLog := s.stored.Has&HasLastIndex != 0 // then only that counts; see [Machine.acknowledgeDisk]
+	showsStoredLog := s.stored.Has&HasLastIndex != 0                                                             // then only that counts; see [Machine.acknowledgeDisk]
 	awaitsLog := a.Kind == Receive && !a.shows(HasLastIndex) && conventions.LogsFollowWrites(&m.Group.Recording) // the rest of its line has the result
 	if m.missing.implies(ImpliedAcks) && !showsStoredLog && !awaitsLog {
 		if a.After.Has&HasTerm == 0 && a.Kind == Observe { // s may already follow the last known leader

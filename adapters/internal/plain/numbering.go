@@ -73,6 +73,9 @@ func (d *decoder) learnNumbering() {
 	if l.has(names.Length) {
 		d.suppose(conventions.DummyEntry, d.lengthHasDummy())
 	}
+	if d.isRecorded() && l.has(names.Log) && d.holds(conventions.CommitsFromZero) && d.holds(conventions.IndexesFromZero) { // its requests count as its log does
+		d.suppose(conventions.EndsFromZero, true)
+	}
 	if d.showsSnapshot() {
 		if l.number[names.SnapshotIndex] == 0 {
 			d.countsFromZero(conventions.IndexesFromZero)
