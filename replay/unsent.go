@@ -154,6 +154,9 @@ func (b *sendBook) add(fingerprint uint64) {
 
 // firstUnsent returns the first receipt of a message that no line sends, although others of its kind have lines. It returns 0 if there is none.
 func (l *lines) firstUnsent() (at spec.Ref, why string) {
+	if conventions.HasLostMessages(&l.group.Recording) {
+		return 0, ""
+	}
 	b := &l.sends
 	byLine := func(a, b receipt) int { return cmp.Compare(a.at, b.at) }
 	for _, r := range slices.SortedFunc(maps.Values(b.unsent), byLine) {

@@ -19,7 +19,9 @@ func (m *Machine) replayReceipt(s *server, a *Action) {
 		s.commit.limitTo(s.commit.Lo)
 	}
 	// The line shows the state after the message, which may have made s step down.
-	if a.After.Has != 0 {
+	// If it still leads, unseen answers must not explain any commit index: a count needs an entry of its own term.
+	keepsCounting := m.missing.impliedMessages && s.unseen.answers && a.After.Role == Leader && m.inOwnTerm(s)
+	if a.After.Has != 0 && !keepsCounting {
 		m.allowStepDown(s)
 		if msg.Type == RequestVoteResponse { // or win
 			m.widenByUnloggedSteps(s)

@@ -2,15 +2,11 @@ package recording
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
-	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -71,32 +67,17 @@ var keysOfMessages = []names.Key{names.MessageTerm, names.ReplyTerm, names.From,
 func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, names.KeyOf(f.path)) }
 
 // noteRecording looks for a line that fits only a recording, until the input turns out to have events.
-func (r *reader) noteRecording(l *line) {
+func (r *reader) noteRecording(l *line, text []byte) {
 	switch {
 	case r.keepsStates, r.areEvents[ofState]:
+	case l.shape == ofHeader: // only the reader of states allows for equal times
+		r.keepsStates = gjson.GetBytes(text, "conventions.inOrder").Bool()
 	case l.shape != ofState:
 		r.keepsStates = l.shape == ofCall
 	case l.hasKeysOfRecording(), l.hasUnnamedStep():
 		r.keepsStates = true
 	case l.role == spec.Candidate && !r.hasCandidate: // later ones may have any label, such as "Tick"
 		r.hasCandidate, r.keepsStates = true, !slices.ContainsFunc(l.labels[:], namesStep)
-	}
-}
-
-// testAnswers makes events of a recording if one of its first states contradicts the answer beside it. That state precedes its step, or only
-// its message shows a fault. One file of several stays a recording, since the readers of the others would not follow.
-func (r *reader) testAnswers() {
-	if r.hasContradiction && r.keepsStates && !r.in.IsMember && !r.seen[ofState] {
-		r.keepsStates = false
-		r.noteEvent(ofState)
-	}
-}
-
-// doubtAnswer keeps a whole run from passing if such a line has been read as a state, without its message.
-func (r *reader) doubtAnswer(l *line, rec *ingest.Record) {
-	if g := r.group; l.isEvent && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
-		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref),
-			Why: "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"})
 	}
 }
 
@@ -113,54 +94,6 @@ func (l *line) hasKeysOfRecording() bool {
 // hasUnnamedStep reports whether a state follows a step, and has no label. Among events, only an initial state lacks one.
 func (l *line) hasUnnamedStep() bool {
 	return l.labels == [len(l.labels)]string{} && (l.role > spec.Follower || l.numbers[keyCommit] > 0)
-}
-
-// noteEvent notes the shape of a line that can only be an event. If that comes after some states, they were events with their states too.
-func (r *reader) noteEvent(s shape) {
-	r.areEvents[s] = true
-	if s != ofState {
-		return
-	}
-	r.areEvents[ofAction] = true
-	for _, g := range r.groups {
-		if g != nil && g.hasStates {
-			g.hasStates = false
-			r.events.TakeOver(g.Name)
-		}
-	}
-}
-
-// lookAhead searches the first lines of a file for one that can only be an event, so that the lines before it go to the same reader.
-func (r *reader) lookAhead(head [][]byte) {
-	var hasEvent [numShapes]bool
-	config, needsStates := "", false // as events, a lagging disk or a change of the voters would be accused
-	for _, text := range head {
-		o := r.lineFormat().Parse(string(text))
-		l, isValid := o.Fields, o.Syntax == jsonline.Valid
-		o.Release()
-		if !isValid {
-			continue
-		}
-		r.noteRecording(&l)
-		if l.shape == ofHeader && gjson.GetBytes(text, "conventions.inOrder").Bool() { // only the reader of states allows for equal times
-			r.keepsStates = true
-		}
-		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
-			break
-		}
-		if l.shape == ofState {
-			config = cmp.Or(config, l.text(keyConfig))
-			needsStates = needsStates || l.keys&ofDisk != 0 || l.text(keyConfig) != config
-			r.hasContradiction = !needsStates && (r.hasContradiction || r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text))
-		}
-		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
-	}
-	if hasEvent[ofAction] {
-		r.noteEvent(ofAction)
-	}
-	if hasEvent[ofState] && !r.keepsStates {
-		r.noteEvent(ofState)
-	}
 }
 
 // isFlatEvent is a quick guess whether a line goes to the reader of events.

@@ -24,6 +24,7 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 
 	hasWholeStates, logsFollowWrites bool
+	hasLostMessages                  bool
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -80,3 +81,9 @@ func LogsFollowWrites(r *Recording) bool { return r.logsFollowWrites }
 
 // HasWholeStates reports whether [NoteWholeState] was called.
 func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
+
+// NoteLostMessages notes that some events were read as states, without their messages.
+func NoteLostMessages(r *Recording) { r.hasLostMessages = true }
+
+// HasLostMessages reports whether [NoteLostMessages] was called.
+func HasLostMessages(r *Recording) bool { return r.hasLostMessages }

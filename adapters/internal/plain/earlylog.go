@@ -40,7 +40,8 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	m, entries := d.request(x.request, x.peer.id, d.s.id)
 	shown, last := *c, d.lastAccepted(m, entries)
 	isOverstated := m.Has&spec.MsgLogIndex != 0 && m.Has&spec.MsgEntries != 0 && last.Index > max(m.LogIndex+m.Entries, shown.LastIndex)
-	if isOverstated || lacks(shown, spec.Entry{Index: m.LogIndex, Term: m.LogTerm}) { // that is a fault before the step as well
+	hasFutureEntry := has(shown, spec.HasTerm) && shown.LastTerm > max(shown.CurrentTerm, m.Term)
+	if isOverstated || hasFutureEntry || lacks(shown, spec.Entry{Index: m.LogIndex, Term: m.LogTerm}) { // that is a fault before the step as well
 		return
 	}
 	isMissing := d.misses(shown, last)

@@ -13,16 +13,27 @@ import (
 
 // passesRequestOn reports whether a ClientRequest with the state c has reached a server that does not lead, and may have left its log as it was.
 func (d *decoder) passesRequestOn(c spec.State) bool {
-	d.readLog(&c)
-	switch {
-	case c.Role == spec.UnknownRole, c.Role == spec.Leader, !has(c, spec.HasLastIndex):
+	if d.readLog(&c); c.Role == spec.UnknownRole || c.Role == spec.Leader || !has(c, spec.HasLastIndex) {
 		return false
-	case c.LastIndex <= max(d.s.end, d.s.unwritten.last.Index), (d.c.earlyHandler != "" || d.c.logsEarly) && d.s.followed == d.s.term:
-		return true
 	}
-	leader := d.leaderOf(c.LastTerm)
-	mayBeOfLeader := !d.c.Complete || leader == nil && !d.c.WholeRun || leader != nil && leader != d.s && c.LastIndex <= leader.end
-	return (d.isRecorded() || d.headers != nil) && (mayBeOfLeader || d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording))
+	s := d.s
+	hasNoNewEntry := c.LastIndex <= max(s.end, s.unwritten.last.Index)
+	followsEarlyHandler := (d.c.earlyHandler != "" || d.c.logsEarly) && s.followed == s.term // whose write this line is the first to show
+	isOfRecording := d.isRecorded() || d.headers != nil
+	return hasNoNewEntry || followsEarlyHandler || isOfRecording && d.mayHaveReceived(c)
+}
+
+// mayHaveReceived reports whether the new last entry in c may have come from a leader.
+func (d *decoder) mayHaveReceived(c spec.State) bool {
+	mayWriteLate := d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording)
+	switch leader := d.leaderOf(c.LastTerm); {
+	case !d.c.Complete, mayWriteLate:
+		return true
+	case leader == nil: // it may have won before an excerpt begins
+		return !d.c.WholeRun
+	default:
+		return leader != d.s && c.LastIndex <= leader.end
+	}
 }
 
 // testForwarded doubts the log in c, if it has grown since such a request, and no leader has brought the new entry.

@@ -73,7 +73,7 @@ func (d *decoder) learnNumbering() {
 	if l.has(names.Length) {
 		d.suppose(conventions.DummyEntry, d.lengthHasDummy())
 	}
-	if d.isRecorded() && l.has(names.Log) && d.holds(conventions.CommitsFromZero) && d.holds(conventions.IndexesFromZero) { // its requests count as its log does
+	if l.has(names.Log) && l.hasWholeState() && d.holds(conventions.CommitsFromZero) && d.holds(conventions.IndexesFromZero) { // its requests count as its log does
 		d.suppose(conventions.EndsFromZero, true)
 	}
 	if d.showsSnapshot() {

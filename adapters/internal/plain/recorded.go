@@ -11,15 +11,19 @@ import (
 // Under our header, or in a whole run, a line with a server's whole state promises what a recording of states does: the server has had all those values
 // at one time, and has stored them. An action beside them must not hide that. It leaves open only whether that time precedes the step.
 
-// isRecorded reports whether the current line names an action or a snapshot, and has such a state.
-func (d *decoder) isRecorded() bool {
-	l := d.l
+// hasWholeState reports whether a line has such a state.
+func (l *line) hasWholeState() bool {
 	if !l.has(names.Commit) || l.role == spec.UnknownRole {
 		return false
 	}
 	hasEnd := l.has(names.Term) && !l.has(names.OwnTerm) && l.hasAny(names.OwnLastIndex, names.LastIndex) // a recording has that only beside "term"
-	isWhole := l.paths[names.Log] != "" || l.hasNullLog || hasEnd
-	return isWhole && (d.headers != nil || d.c.WholeRun) && (l.namesAction() || l.event.Step == names.Snapshot) && !d.c.Epochs
+	return l.paths[names.Log] != "" || l.hasNullLog || hasEnd
+}
+
+// isRecorded reports whether the current line is an event that makes that promise. Without the header, only an action or a snapshot does.
+func (d *decoder) isRecorded() bool {
+	l := d.l
+	return l.hasWholeState() && !d.c.Epochs && (d.isLabelled() || d.c.WholeRun && (l.namesAction() || l.event.Step == names.Snapshot))
 }
 
 // takeStateBefore takes the state c that a server has left by the step on its line. Other programs may pick each value at another time.
@@ -59,7 +63,7 @@ func (d *decoder) beginRecordedState() {
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
 	}
-	if d.c.WholeRun || l.event.Step.Topic() == names.OfProcess {
+	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
 		return
 	}
 	c := d.recordedVote()

@@ -13,7 +13,7 @@ import (
 
 // stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
 func (d *decoder) stops(c spec.State) {
-	if !d.l.isStated() || d.l.isZero(names.Term) {
+	if !d.showsOwnValues() || d.l.isZero(names.Term) {
 		own := d.state()
 		c = spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm}
 	}
@@ -103,7 +103,8 @@ func (d *decoder) excuseKeptRole(c spec.State) {
 	}
 	why := fmt.Sprintf("server %s restarted as Leader of term %d; a restart begins as Follower", d.c.NameOf(d.s.id), c.CurrentTerm)
 	d.s.crashedIn = c.CurrentTerm
-	if !d.c.restartsPrecede && !d.actionsPrecede() {
+	hasFollowedCrash := d.use.endsRole && d.c.Complete // an earlier Restart has, whatever the other actions do
+	if !d.c.restartsPrecede && (!d.actionsPrecede() || hasFollowedCrash) {
 		d.raise(keptRole, fmt.Sprintf("the Restart of %s shows a Leader; if that is its state before the crash, log the one that it has loaded", d.c.NameOf(d.s.id)))
 	}
 	d.addExcuse(d.ownAction("Restart"), conventions.KeptRole, why)

@@ -63,7 +63,7 @@ func (s *server) hasLeft(c spec.State) bool { return has(c, spec.HasTerm) && c.C
 func (s *server) leads(term uint64) bool { return s.role == spec.Leader && term == s.term }
 
 // mayShowOldTerm reports whether a state has a term that its server has left, on a line whose event is not documented or mapped.
-func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(c) && !d.l.isStated() }
+func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(c) && !d.showsOwnValues() }
 
 // state returns what a line shows of its server under keys that cannot be those of a message.
 func (d *decoder) state() (c spec.State) {
@@ -150,7 +150,7 @@ func (d *decoder) localState() spec.State {
 func (d *decoder) termMayBeOfEntry() bool {
 	l := d.l
 	takesEntry := l.event.Step.Topic() == names.OfLog && l.event.Step != names.ClientRequest
-	return takesEntry && !l.has(names.EntryTerm) && l.number[names.Term] < d.s.term
+	return takesEntry && !l.has(names.EntryTerm) && l.number[names.Term] < d.s.term && !d.isLabelled()
 }
 
 // step adds a step with the state after it. If that state has a role that no line has announced, the change comes first.
@@ -213,7 +213,7 @@ func (d *decoder) doubtState(c spec.State) {
 			d.guess(s.stoodGuesses...)
 		}
 		if step := d.l.event.Step; step != names.Timeout && step != names.BecomeLeader { // a task may log the term in which it began
-			d.doubtEvent()
+			d.doubtOwnValues()
 		}
 	}
 	if c.VotedFor != spec.Nil {
@@ -221,6 +221,12 @@ func (d *decoder) doubtState(c spec.State) {
 	}
 	commitFalls := has(c, spec.HasCommit) && c.CommitIndex < s.commit && s.role == spec.Leader
 	if commitFalls && d.l.event.Step != names.AdvanceCommit { // it may have been read before the last line was written
+		d.doubtOwnValues()
+	}
+}
+
+func (d *decoder) doubtOwnValues() {
+	if !d.showsOwnValues() {
 		d.doubtEvent()
 	}
 }
@@ -289,7 +295,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 	case spec.Candidate:
 		s.inPreVote, s.firstStood = false, cmp.Or(s.firstStood, s.term)
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
-		if !d.l.isStated() { // some programs log a pre-vote in the same words
+		if !d.showsOwnValues() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
 		}
 	}
@@ -299,6 +305,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 func (d *decoder) observe(c spec.State) {
 	l, s := d.l, d.s
 	if l.title == "" {
+		d.c.OfStates = true
 		d.observeState(c)
 		return
 	}
@@ -318,11 +325,10 @@ func (d *decoder) observe(c spec.State) {
 	}
 }
 
-// observeState reads a state without an event. A follower that has forgotten its commit index has restarted.
+// observeState reads a state without an event, or with a mere label. A follower that has forgotten its commit index has restarted.
 func (d *decoder) observeState(c spec.State) {
 	l := d.l
 	forgotCommit := has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
-	d.c.OfStates = true
 	if d.s.restartsNext || forgotCommit && c.Role == spec.Follower {
 		isGuess := !d.s.restartsNext
 		d.restart(c)

@@ -20,6 +20,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -27,6 +28,7 @@ import (
 //
 //	read   prints the steps and the questions of each line, and the conventions that the lines have shown
 //	check  prints the verdict, and the first finding
+//	live   is check, and demands the same of a live input, and of flags in place of the header
 //	sniff  prints the score of each line
 //
 // The argument "whole" declares a whole run of n1, n2 and n3, or of those in "voters". With "detect", any adapter may be
@@ -35,7 +37,7 @@ func TestLines(t *testing.T) {
 	datadriven.Walk(t, "../testdata/lines", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			c := caseOf(t, d)
-			return map[string]func(*testing.T) string{"read": c.read, "check": c.check, "sniff": c.sniff}[d.Cmd](t)
+			return map[string]func(*testing.T) string{"read": c.read, "check": c.check, "live": c.live, "sniff": c.sniff}[d.Cmd](t)
 		})
 	})
 }
@@ -87,7 +89,25 @@ func (c testCase) check(t *testing.T) string {
 	if c.files[""] != nil {
 		directory = filepath.Join(directory, ".log")
 	}
-	r := checkRun(t, directory, c.options)
+	return answerOf(checkRun(t, directory, c.options))
+}
+
+func (c testCase) live(t *testing.T) string {
+	want := c.check(t)
+	key := check.NewKeyed(nil, "key", c.options)
+	for i, line := range c.lines("") {
+		require.NoError(t, key.Take(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+2))})) // its offset is the number of its line
+	}
+	require.NoError(t, key.Finish())
+	require.Equal(t, want, answerOf(key.Report), "live")
+	if header := &c.files[""][0]; strings.Contains(*header, "wholeRun") {
+		*header, c.options = "", wholeRun
+		require.Equal(t, want, c.check(t), "with flags")
+	}
+	return want
+}
+
+func answerOf(r *report.Report) string {
 	verdict, _ := outcome(r)
 	for _, f := range r.Findings {
 		if !f.Rule.Quality() {

@@ -1,0 +1,34 @@
+package plain
+
+import (
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file compares the answer and the state of a single line, before any reader has got it. So positions stay as they are written, and
+// where the numbering is open, the log gets the highest end that it may have.
+
+// contradictsAnswer reports whether a line says yes to a request, and its whole state lacks the effect of that.
+func (l *line) contradictsAnswer() bool {
+	term := l.number[l.first(names.OwnTerm, names.Term)]
+	switch {
+	case l.result != spec.Holds, !l.event.Receives, l.event.Response, l.pre, !l.has(names.MessageTerm), !l.has(names.From):
+		return false
+	case l.event.Step == names.RequestVote:
+		return term != l.number[names.MessageTerm] || l.has(names.Vote) && l.text(names.Vote) != l.text(names.From)
+	case l.event.Step != names.AppendEntries, l.negative[names.PrevIndex]:
+		return false
+	}
+	log := gjson.Parse(l.text(names.Log)).Array()
+	end := max(l.number[names.LastIndex], l.number[names.OwnLastIndex], l.number[names.SnapshotIndex]+max(uint64(len(log)), l.number[names.Length]))
+	if len(log) > 0 && log[len(log)-1].IsObject() {
+		end = max(end, parse(unmapped(), log[len(log)-1].Raw).number[names.Index])
+	}
+	match, prev := l.number[names.Match], l.number[names.PrevIndex]
+	if !l.has(names.Match) && prev >= l.number[names.Commit] { // see [decoder.followOvertakenRequest]
+		match = prev + max(gjson.Get(l.text(names.Entries), "#").Uint(), l.number[names.Count])
+	}
+	return term < l.number[names.MessageTerm] || end < match
+}

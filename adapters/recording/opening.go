@@ -1,0 +1,117 @@
+package recording
+
+import (
+	"bytes"
+	"cmp"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The first states of an input may turn out to be events (route.go). A file shows that before they are read. A live input must not wait,
+// so they are checked as states and kept, and the reader of events learns from them when it takes over.
+
+// openingStates is how many states may still turn a recording into events.
+const openingStates = 64
+
+// opening is what those states have shown.
+type opening struct {
+	isOpen           bool // false after them, and in the saved state of an earlier release
+	hasMessages      bool // one has been read as a state, without its message
+	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
+	config           string
+	lines            []keptLine
+}
+
+type keptLine struct {
+	text []byte
+	ref  spec.Ref
+}
+
+// survey takes what a line says about the reader that its input needs.
+func (r *reader) survey(l *line, text []byte) {
+	r.noteRecording(l, text)
+	o := &r.opening
+	if !o.isOpen || l.shape != ofState {
+		return
+	}
+	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
+	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
+	switch {
+	case needsStates, len(o.lines) == openingStates:
+		*o = opening{}
+	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
+		o.hasContradiction = true
+	}
+}
+
+// LookAhead surveys the first lines of a file, so that all of them go to the same reader.
+func (r *reader) LookAhead(head [][]byte) {
+	var hasEvent [numShapes]bool
+	for _, text := range head {
+		o := r.lineFormat().Parse(string(text))
+		l, isValid := o.Fields, o.Syntax == jsonline.Valid
+		o.Release()
+		if !isValid {
+			continue
+		}
+		r.survey(&l, text)
+		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
+			break
+		}
+		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
+	}
+	if hasEvent[ofAction] {
+		r.noteEvent(ofAction)
+	}
+	if hasEvent[ofState] && !r.keepsStates {
+		r.noteEvent(ofState)
+	}
+}
+
+// followContradiction makes events of a recording that has one. One file of several stays a recording, since the readers of the others would not follow.
+func (r *reader) followContradiction() {
+	if r.opening.hasContradiction && !r.in.IsMember {
+		r.keepsStates = false
+		r.noteEvent(ofState)
+	}
+}
+
+// noteState takes a line that has been read as a state. If it contradicts its answer, a whole run must not pass.
+func (r *reader) noteState(l *line, rec *ingest.Record) {
+	if o := &r.opening; o.isOpen {
+		o.lines, o.hasMessages = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref}), o.hasMessages || l.isEvent
+	}
+	if g := r.group; l.isEvent && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
+		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref),
+			Why: "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"})
+	}
+}
+
+// noteEvent notes the shape of a line that can only be an event. If that comes after some states, they were events with their states too.
+func (r *reader) noteEvent(s shape) {
+	r.areEvents[s] = true
+	if s != ofState {
+		return
+	}
+	r.areEvents[ofAction] = true
+	o := r.opening
+	r.opening = opening{}
+	if r.seen[ofEvent] || r.in.IsMember { // that reader may have had later lines
+		o.lines = nil
+	}
+	for _, g := range r.groups {
+		if g != nil && g.hasStates {
+			g.hasStates, g.isAhead = false, g.isAhead && o.lines == nil
+			r.events.TakeOver(g.Name, o.hasMessages)
+		}
+	}
+	for _, kept := range o.lines { // the machine has had their states, so their steps are dropped
+		r.events.Decode(&ingest.Record{Data: kept.text, Ref: kept.ref}, new(spec.Action))
+	}
+}
