@@ -17,14 +17,46 @@ func (d *decoder) isLabelled() bool {
 func (d *decoder) hasMereLabel() bool {
 	l, e := d.l, d.l.event
 	switch {
-	case !d.isLabelled(), e.IsMessage(), e.Reads && l.has(names.Index):
+	case !d.isLabelled(), e.Reads && l.has(names.Index):
 		return false
+	case e.IsMessage(): // every server may have a timer of that name
+		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
 	case e.Step == names.Recover: // in another role, it has only been paused
 		return l.role != spec.Follower
 	case e.Step.Topic() == names.OfState:
 		return !l.hasAny(names.EntryTerm, names.Entries)
 	}
 	return e.Step.Topic() == names.NoTopic || e.Certainty == names.Likely
+}
+
+// observeLabelled reads the state c beside such a label, and still allows for what the label suggests.
+func (d *decoder) observeLabelled(c spec.State) {
+	switch step := d.l.event.Step; {
+	case step == names.Persist && c.CurrentTerm > d.s.term && c.Role == d.s.role: // the role and the vote may change next
+		d.observe(c)
+	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
+		d.restart(c)
+	default:
+		if step == names.Unknown && c.Role == spec.Follower {
+			d.s.unknownLabel = d.l.title
+		}
+		d.observeState(c)
+	}
+}
+
+// doubtRepeatedApply allows for a restart behind an unknown label, if a server applies an index again.
+func (d *decoder) doubtRepeatedApply(index uint64) {
+	s := d.s
+	if s.unknownLabel != "" && index <= s.lastApply && !d.l.has(names.Applied) { // otherwise that state would have shown it
+		d.guess(isNoStep(s.unknownLabel))
+	}
+	s.unknownLabel, s.lastApply = "", index
+}
+
+// keepsStoredState reports whether c has nothing new, as after a restart.
+func (d *decoder) keepsStoredState(c spec.State) bool {
+	d.readLog(&c)
+	return c.CurrentTerm == d.s.term && c.LastIndex <= d.s.end && c.CommitIndex <= d.s.commit
 }
 
 // showsOwnValues reports whether the values on the current line are surely those that its server has.

@@ -146,7 +146,7 @@ func (d *decoder) mayRestart(c spec.State) {
 func (d *decoder) restart(c spec.State) {
 	l, s := d.l, d.s
 	shown := c
-	mayBeOfProgram := c.CommitIndex != 0 && !l.isStated() // it may log what it hopes to commit, such as the end of its log
+	mayBeOfProgram := c.CommitIndex != 0 && !d.showsOwnValues() // it may log what it hopes to commit, such as the end of its log
 	if mayBeOfProgram {
 		forget(&c, spec.HasCommit)
 	}
@@ -158,7 +158,7 @@ func (d *decoder) restart(c spec.State) {
 	}
 	d.step(spec.Restart, c)
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
-	s.hasStopped, s.restartsNext, s.inherited = false, false, 0
+	s.hasStopped, s.restartsNext, s.inherited, s.recorded.applied = false, false, 0, 0
 	if mayBeOfProgram {
 		d.doubtKey(l.first(names.NewCommit, names.Commit))
 		d.step(spec.Observe, shown)
