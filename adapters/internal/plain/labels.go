@@ -37,11 +37,27 @@ func (d *decoder) observeLabelled(c spec.State) {
 	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
 	default:
-		if step == names.Unknown && c.Role == spec.Follower {
-			d.s.unknownLabel = d.l.title
-		}
 		d.observeState(c)
+		d.followLabel(c)
 	}
+}
+
+// followLabel adds what a label suggests, and its state c cannot show.
+func (d *decoder) followLabel(c spec.State) {
+	l, sure := d.l, d.guesses
+	switch step := l.event.Step; {
+	case step == names.Reconfigure:
+		d.reconfigures()
+	case step == names.Unknown && c.Role == spec.Follower:
+		d.s.unknownLabel = l.title
+	case step == names.Apply && l.has(names.Index):
+		d.guess(d.eventIs(l.event))
+		d.applies(c)
+	case step == names.Acknowledge:
+		d.guess(d.eventIs(l.event))
+		d.acknowledges(c)
+	}
+	d.guesses = sure
 }
 
 // doubtRepeatedApply allows for a restart behind an unknown label, if a server applies an index again.

@@ -12,7 +12,9 @@ import (
 // state before the crash.
 
 // stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
+// A whole state without that index may be all that a simulation writes of a restart.
 func (d *decoder) stops(c spec.State) {
+	restarts := d.isLabelled() && d.hasForgottenCommit(c)
 	if !d.showsOwnValues() || d.l.isZero(names.Term) {
 		own := d.state()
 		c = spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm}
@@ -21,7 +23,15 @@ func (d *decoder) stops(c spec.State) {
 		d.excuse(&c, spec.HasCommit)
 	}
 	d.step(spec.Stop, c)
+	if restarts {
+		d.restart(spec.State{})
+	}
 	d.s.hasStopped = true
+}
+
+// hasForgottenCommit reports whether c is the state of a follower that is back at commit index 0.
+func (d *decoder) hasForgottenCommit(c spec.State) bool {
+	return c.Role == spec.Follower && has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
 }
 
 // starts reads a line that may say that its server has started.
