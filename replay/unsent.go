@@ -154,14 +154,12 @@ func (b *sendBook) add(fingerprint uint64) {
 
 // firstUnsent returns the first receipt of a message that no line sends, although others of its kind have lines. It returns 0 if there is none.
 func (l *lines) firstUnsent() (at spec.Ref, why string) {
-	if conventions.HasLostMessages(&l.group.Recording) {
-		return 0, ""
-	}
 	b := &l.sends
 	byLine := func(a, b receipt) int { return cmp.Compare(a.at, b.at) }
 	for _, r := range slices.SortedFunc(maps.Values(b.unsent), byLine) {
 		mayLackLine := r.needsRefusal && !(l.hasEffect(&r.Message) && b.sent.has(outcome(&r.Message, false)))
-		if b.isWhole && l.writer(r.From).hasLines && !mayLackLine {
+		mayBeLost := conventions.MayBeLost(&l.group.Recording, conventions.Exchange{Sender: uint64(r.From), Receiver: uint64(r.To), Term: r.Term})
+		if b.isWhole && l.writer(r.From).hasLines && !mayLackLine && !mayBeLost {
 			return r.at, fmt.Sprintf("%s receives a message that no line of %s sends in that form: %s of term %d",
 				l.group.NameOf(r.To), l.group.NameOf(r.From), r.Type, r.Term)
 		}

@@ -22,7 +22,6 @@ const openingStates = 64
 // opening is what those states have shown.
 type opening struct {
 	isOpen           bool // false after them, and in the saved state of an earlier release
-	hasMessages      bool // one has been read as a state, without its message
 	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
 	config           string
 	lines            []keptLine
@@ -85,7 +84,7 @@ func (r *reader) followContradiction() {
 // noteState takes a line that has been read as a state. If it contradicts its answer, a whole run must not pass.
 func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
-		o.lines, o.hasMessages = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref}), o.hasMessages || l.isEvent
+		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
 	}
 	if g := r.group; l.isEvent && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
 		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref),
@@ -108,10 +107,20 @@ func (r *reader) noteEvent(s shape) {
 	for _, g := range r.groups {
 		if g != nil && g.hasStates {
 			g.hasStates, g.isAhead = false, g.isAhead && o.lines == nil
-			r.events.TakeOver(g.Name, o.hasMessages)
+			r.events.TakeOver(g.Name)
 		}
 	}
-	for _, kept := range o.lines { // the machine has had their states, so their steps are dropped
-		r.events.Decode(&ingest.Record{Data: kept.text, Ref: kept.ref}, new(spec.Action))
+	for _, kept := range o.lines {
+		r.reread(kept)
+	}
+}
+
+// reread lets the reader of events learn from a line. The machine has had its state, so its steps are dropped, and only its messages are noted.
+func (r *reader) reread(kept keptLine) {
+	a := new(spec.Action)
+	for r.events.Decode(&ingest.Record{Data: kept.text, Ref: kept.ref}, a); a != nil; a = a.Then {
+		if m := &a.Message; m.Type != spec.NoMessage {
+			conventions.NoteLostMessage(&r.in.Groups.List[a.Group].Recording, conventions.Exchange{Sender: uint64(m.From), Receiver: uint64(m.To), Term: m.Term})
+		}
 	}
 }

@@ -46,8 +46,6 @@ func (d *decoder) observeLabelled(c spec.State) {
 func (d *decoder) followLabel(c spec.State) {
 	l, sure := d.l, d.guesses
 	switch step := l.event.Step; {
-	case step == names.Reconfigure:
-		d.reconfigures()
 	case step == names.Unknown && c.Role == spec.Follower:
 		d.s.unknownLabel = l.title
 	case step == names.Apply && l.has(names.Index):
@@ -63,7 +61,7 @@ func (d *decoder) followLabel(c spec.State) {
 // doubtRepeatedApply allows for a restart behind an unknown label, if a server applies an index again.
 func (d *decoder) doubtRepeatedApply(index uint64) {
 	s := d.s
-	if s.unknownLabel != "" && index <= s.lastApply && !d.l.has(names.Applied) { // otherwise that state would have shown it
+	if s.unknownLabel != "" && index <= s.lastApply {
 		d.guess(isNoStep(s.unknownLabel))
 	}
 	s.unknownLabel, s.lastApply = "", index
@@ -77,3 +75,13 @@ func (d *decoder) keepsStoredState(c spec.State) bool {
 
 // showsOwnValues reports whether the values on the current line are surely those that its server has.
 func (d *decoder) showsOwnValues() bool { return d.l.isStated() || d.isLabelled() }
+
+// completeLabel adds the log of a leader before the step on its line. Its last line had another name than that of an action, and may have preceded an append.
+func (d *decoder) completeLabel() {
+	step, c := d.l.event.Step, d.recordedVote()
+	keepsLog := d.l.event.IsMessage() || step == names.AdvanceCommit
+	if keepsLog && d.l.role == spec.Leader && d.s.leads(c.CurrentTerm) {
+		setRole(&c, spec.Leader)
+		d.step(spec.Observe, c)
+	}
+}

@@ -47,6 +47,7 @@ type recordedState struct {
 	applied    uint64 // since its last restart
 	term       uint64
 	leads      bool
+	hasLabel   bool // and not the name of an action
 	vote       spec.ID
 	snapshot   spec.Entry // its last one
 	end        uint64     // of its log
@@ -62,6 +63,9 @@ func (d *decoder) beginRecordedState() {
 	}
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
+	}
+	if was.hasLabel {
+		d.completeLabel()
 	}
 	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
 		return
@@ -100,6 +104,7 @@ func (d *decoder) followRecordedState() {
 		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
 	s.recorded = recordedState{term: s.term, end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
+	s.recorded.hasLabel = !l.namesAction()
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()

@@ -12,9 +12,13 @@ import (
 // state before the crash.
 
 // stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
-// A whole state without that index may be all that a simulation writes of a restart.
+// A simulation may write only this line for a restart, with the whole state after it.
 func (d *decoder) stops(c spec.State) {
-	restarts := d.isLabelled() && d.hasForgottenCommit(c)
+	hasLostState := d.s.role > spec.Follower || c.CommitIndex < d.s.commit
+	if d.isLabelled() && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
+		d.restart(c)
+		return
+	}
 	if !d.showsOwnValues() || d.l.isZero(names.Term) {
 		own := d.state()
 		c = spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm}
@@ -23,15 +27,18 @@ func (d *decoder) stops(c spec.State) {
 		d.excuse(&c, spec.HasCommit)
 	}
 	d.step(spec.Stop, c)
-	if restarts {
-		d.restart(spec.State{})
-	}
 	d.s.hasStopped = true
 }
 
-// hasForgottenCommit reports whether c is the state of a follower that is back at commit index 0.
-func (d *decoder) hasForgottenCommit(c spec.State) bool {
-	return c.Role == spec.Follower && has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
+// followStop adds the restart of a server that has stopped, and now shows the whole state of a follower.
+func (d *decoder) followStop() {
+	if l := d.l; d.s.hasStopped && d.isLabelled() && l.event.Step.Topic() != names.OfProcess {
+		if l.role == spec.Follower || l.event.Step == names.Timeout {
+			d.add(spec.Restart) // the log on this line is from a later time
+			d.s.restart(d.guesses)
+		}
+		d.s.hasStopped = false // otherwise it has only been paused
+	}
 }
 
 // starts reads a line that may say that its server has started.
@@ -167,10 +174,15 @@ func (d *decoder) restart(c spec.State) {
 			path, s.commit), fmt.Sprintf("keys: {%q: logLength}", keyInEvent(path, l.title)))
 	}
 	d.step(spec.Restart, c)
-	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
-	s.hasStopped, s.restartsNext, s.inherited, s.recorded.applied = false, false, 0, 0
+	s.restart(d.guesses)
 	if mayBeOfProgram {
 		d.doubtKey(l.first(names.NewCommit, names.Commit))
 		d.step(spec.Observe, shown)
 	}
+}
+
+// restart forgets the volatile state of s.
+func (s *server) restart(guesses []conventions.Guess) {
+	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
+	s.hasStopped, s.restartsNext, s.inherited, s.recorded.applied = false, false, 0, 0
 }

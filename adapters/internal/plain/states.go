@@ -328,7 +328,8 @@ func (d *decoder) observe(c spec.State) {
 // observeState reads a state without an event, or with a mere label. A follower that has forgotten its commit index has restarted.
 func (d *decoder) observeState(c spec.State) {
 	l := d.l
-	if d.s.restartsNext || d.hasForgottenCommit(c) {
+	forgotCommit := has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
+	if d.s.restartsNext || forgotCommit && c.Role == spec.Follower {
 		isGuess := !d.s.restartsNext
 		d.restart(c)
 		if isGuess {
