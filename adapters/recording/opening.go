@@ -3,6 +3,7 @@ package recording
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -107,7 +108,7 @@ func (r *reader) noteEvent(s shape) {
 	for _, g := range r.groups {
 		if g != nil && g.hasStates {
 			g.hasStates, g.isAhead = false, g.isAhead && o.lines == nil
-			r.events.TakeOver(g.Name)
+			r.events.TakeOver(g.Name, slices.ContainsFunc(g.servers, func(s *server) bool { return s.LastIndex > 0 }))
 		}
 	}
 	for _, kept := range o.lines {

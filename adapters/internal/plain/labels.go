@@ -46,6 +46,8 @@ func (d *decoder) observeLabelled(c spec.State) {
 func (d *decoder) followLabel(c spec.State) {
 	l, sure := d.l, d.guesses
 	switch step := l.event.Step; {
+	case step == names.Reconfigure && d.c.elected:
+		d.c.changeLabel = l.title
 	case step == names.Unknown && c.Role == spec.Follower:
 		d.s.unknownLabel = l.title
 	case step == names.Apply && l.has(names.Index):
@@ -56,6 +58,16 @@ func (d *decoder) followLabel(c spec.State) {
 		d.acknowledges(c)
 	}
 	d.guesses = sure
+}
+
+// doubtMajority marks a win or a leader's commit as a guess, once a label has suggested other voters.
+func (d *decoder) doubtMajority() {
+	if d.c.changeLabel == "" || d.l.role != spec.Leader {
+		return
+	}
+	if d.s.role != spec.Leader || d.position(names.Commit) > d.s.commit {
+		d.guess(isNoStep(d.c.changeLabel))
+	}
 }
 
 // doubtRepeatedApply allows for a restart behind an unknown label, if a server applies an index again.

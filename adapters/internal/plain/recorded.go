@@ -64,6 +64,7 @@ func (d *decoder) beginRecordedState() {
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
 	}
+	d.doubtMajority()
 	if was.hasLabel {
 		d.completeLabel()
 	}
