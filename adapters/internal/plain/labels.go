@@ -65,7 +65,8 @@ func (d *decoder) doubtMajority() {
 	if d.c.changeLabel == "" || d.l.role != spec.Leader {
 		return
 	}
-	if d.s.role != spec.Leader || d.position(names.Commit) > d.s.commit {
+	leader := d.leaderOf(d.recordedVote().CurrentTerm) // no voters explain a second one
+	if leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit {
 		d.guess(isNoStep(d.c.changeLabel))
 	}
 }
