@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -65,13 +66,23 @@ func (l *lines) hasEffect(m *spec.Message) bool {
 	return m.Success && (takesEntries || m.Type == spec.RequestVoteResponse)
 }
 
-// followSends notes the send or the receipt of a message.
+// followSends notes the message of a step, after any that the reader has withheld.
 func (l *lines) followSends(a *spec.Action) {
-	b, m := &l.sends, a.Message
+	for _, t := range hidden.TakeWithheld(l.group) {
+		l.followTransit(&t, t.Message.Term) // the term that its server had is no longer known
+	}
+	l.followTransit(&transit{Message: a.Message, Line: uint64(a.Ref), IsSend: a.Kind == spec.Send}, l.writer(a.Server).at.term)
+}
+
+type transit = hidden.Transit[spec.Message]
+
+// followTransit notes that a server sends or receives a message, while it is in some term.
+func (l *lines) followTransit(t *transit, term uint64) {
+	b, m, at := &l.sends, t.Message, spec.Ref(t.Line)
 	isRequest := m.Type == spec.RequestVoteRequest || m.Type == spec.AppendEntriesRequest
 	isAnswer := m.Type == spec.RequestVoteResponse || m.Type == spec.AppendEntriesResponse
-	getsHeartbeat := m.Type == spec.HeartbeatRequest && a.Kind == spec.Receive
-	if term := l.writer(a.Server).at.term; b.isWhole && getsHeartbeat && m.Term < term { // its refusal has the later term
+	getsHeartbeat := m.Type == spec.HeartbeatRequest && !t.IsSend
+	if b.isWhole && getsHeartbeat && m.Term < term { // its refusal has the later term
 		b.add(envelope(spec.AppendEntriesResponse, m.To, m.From, term))
 	}
 	if !b.isWhole || !isRequest && !isAnswer {
@@ -81,7 +92,7 @@ func (l *lines) followSends(a *spec.Action) {
 		b.held = make(map[spec.ID]uint64)
 	}
 	kind, key := &b.kinds[kindOf(&m)], envelope(m.Type, m.From, m.To, m.Term)
-	if a.Kind == spec.Send {
+	if t.IsSend {
 		b.isWhole = m.Has&spec.MsgTerm != 0 // otherwise it may be any message
 		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
 		b.add(key)
@@ -98,7 +109,7 @@ func (l *lines) followSends(a *spec.Action) {
 	broadcast := envelope(m.Type, m.From, m.From, m.Term)
 	if isRequest {
 		b.add(envelope(m.Type+1, m.To, m.From, m.Term)) // its answer need not have a line of its own
-		if m.Term < l.writer(a.Server).at.term {
+		if m.Term < term {
 			b.showsStale[m.Type+1] = true
 		}
 		if heartbeats := &b.kinds[m.Type]; !kind.hasLines && heartbeats.fields&spec.MsgEntries != 0 { // those lines would show entries too
@@ -115,10 +126,10 @@ func (l *lines) followSends(a *spec.Action) {
 		return
 	}
 	if !b.sent.has(key) && !b.sent.has(broadcast) {
-		b.await(key, receipt{Message: m, at: a.Ref})
+		b.await(key, receipt{Message: m, at: at})
 	}
 	if l.hasEffect(&m) && !b.sent.has(outcome(&m, true)) {
-		b.await(outcome(&m, true), receipt{Message: m, at: a.Ref, needsRefusal: true})
+		b.await(outcome(&m, true), receipt{Message: m, at: at, needsRefusal: true})
 	}
 }
 
@@ -158,8 +169,7 @@ func (l *lines) firstUnsent() (at spec.Ref, why string) {
 	byLine := func(a, b receipt) int { return cmp.Compare(a.at, b.at) }
 	for _, r := range slices.SortedFunc(maps.Values(b.unsent), byLine) {
 		mayLackLine := r.needsRefusal && !(l.hasEffect(&r.Message) && b.sent.has(outcome(&r.Message, false)))
-		mayBeLost := conventions.MayBeLost(&l.group.Recording, conventions.Exchange{Sender: uint64(r.From), Receiver: uint64(r.To), Term: r.Term})
-		if b.isWhole && l.writer(r.From).hasLines && !mayLackLine && !mayBeLost {
+		if b.isWhole && l.writer(r.From).hasLines && !mayLackLine {
 			return r.at, fmt.Sprintf("%s receives a message that no line of %s sends in that form: %s of term %d",
 				l.group.NameOf(r.To), l.group.NameOf(r.From), r.Type, r.Term)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -120,8 +121,8 @@ func (r *reader) noteEvent(s shape) {
 func (r *reader) reread(kept keptLine) {
 	a := new(spec.Action)
 	for r.events.Decode(&ingest.Record{Data: kept.text, Ref: kept.ref}, a); a != nil; a = a.Then {
-		if m := &a.Message; m.Type != spec.NoMessage {
-			conventions.NoteLostMessage(&r.in.Groups.List[a.Group].Recording, conventions.Exchange{Sender: uint64(m.From), Receiver: uint64(m.To), Term: m.Term})
+		if a.Message.Type != spec.NoMessage {
+			hidden.Withhold(r.in.Groups.List[a.Group], hidden.Transit[spec.Message]{Message: a.Message, Line: uint64(kept.ref), IsSend: a.Kind == spec.Send})
 		}
 	}
 }

@@ -1,7 +1,5 @@
 package conventions
 
-import "slices"
-
 // Recording says how the lines of one Raft group in our own format were read.
 type Recording struct {
 	HasCalls   bool // some lines are calls, or what a test adds to those
@@ -26,7 +24,6 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 
 	hasWholeStates, logsFollowWrites bool
-	lost                             []Exchange
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -83,14 +80,3 @@ func LogsFollowWrites(r *Recording) bool { return r.logsFollowWrites }
 
 // HasWholeStates reports whether [NoteWholeState] was called.
 func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
-
-// Exchange has the ends and the term of a message. A broadcast names its sender as the receiver.
-type Exchange struct{ Sender, Receiver, Term uint64 }
-
-// NoteLostMessage notes a message whose line was read as a state, so that the machine has not got it.
-func NoteLostMessage(r *Recording, x Exchange) { r.lost = append(r.lost, x) }
-
-// MayBeLost reports whether such a line may have sent a message.
-func MayBeLost(r *Recording, x Exchange) bool {
-	return slices.Contains(r.lost, x) || slices.Contains(r.lost, Exchange{x.Sender, x.Sender, x.Term})
-}

@@ -21,14 +21,19 @@ func (l *line) contradictsAnswer() bool {
 	case l.event.Step != names.AppendEntries, l.negative[names.PrevIndex]:
 		return false
 	}
+	match, prev := l.number[names.Match], l.number[names.PrevIndex]
+	if !l.has(names.Match) && prev >= l.number[names.Commit] { // see [decoder.followOvertakenRequest]
+		match = prev + max(gjson.Get(l.text(names.Entries), "#").Uint(), l.number[names.Count])
+	}
+	return term < l.number[names.MessageTerm] || l.highestEnd() < match
+}
+
+// highestEnd returns the highest index at which the log on a line may end.
+func (l *line) highestEnd() uint64 {
 	log := gjson.Parse(l.text(names.Log)).Array()
 	end := max(l.number[names.LastIndex], l.number[names.OwnLastIndex], l.number[names.SnapshotIndex]+max(uint64(len(log)), l.number[names.Length]))
 	if len(log) > 0 && log[len(log)-1].IsObject() {
 		end = max(end, parse(unmapped(), log[len(log)-1].Raw).number[names.Index])
 	}
-	match, prev := l.number[names.Match], l.number[names.PrevIndex]
-	if !l.has(names.Match) && prev >= l.number[names.Commit] { // see [decoder.followOvertakenRequest]
-		match = prev + max(gjson.Get(l.text(names.Entries), "#").Uint(), l.number[names.Count])
-	}
-	return term < l.number[names.MessageTerm] || end < match
+	return end
 }

@@ -1,7 +1,10 @@
 package plain
 
 import (
+	"fmt"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -10,7 +13,9 @@ import (
 // isLabelled reports whether the current line is an event with a whole state under our header. That state counts, whatever the event means.
 func (d *decoder) isLabelled() bool {
 	l := d.l
-	return d.headers != nil && l.title != "" && l.hasWholeState() && !l.isMapped && !l.saysEpoch && !d.headers.Common.IsKRaft
+	isOfRaft := d.headers != nil && !d.headers.Common.IsKRaft && !l.saysEpoch // Kafka has no recordings of states
+	hasOwnTitle := l.title != "" && !l.isMapped
+	return isOfRaft && hasOwnTitle && l.hasWholeState()
 }
 
 // hasMereLabel reports whether the event of such a line is no sure step, as "Tick" and "DropMessage" are not. The line is then only a state.
@@ -22,7 +27,9 @@ func (d *decoder) hasMereLabel() bool {
 	case e.IsMessage(): // every server may have a timer of that name
 		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
 	case e.Step == names.Recover: // in another role, it has only been paused
-		return l.role != spec.Follower
+		return l.role != spec.Follower || e.Certainty == names.Likely
+	case e.Step == names.Reconfigure:
+		return !l.isStated()
 	case e.Step.Topic() == names.OfState:
 		return !l.hasAny(names.EntryTerm, names.Entries)
 	}
@@ -46,9 +53,9 @@ func (d *decoder) observeLabelled(c spec.State) {
 func (d *decoder) followLabel(c spec.State) {
 	l, sure := d.l, d.guesses
 	switch step := l.event.Step; {
-	case step == names.Reconfigure && d.c.elected:
+	case d.c.elected && l.mayChangeVoters():
 		d.c.changeLabel = l.title
-	case step == names.Unknown && c.Role == spec.Follower:
+	case step == names.Unknown && c.Role == spec.Follower && !d.use.keepsLeader:
 		d.s.unknownLabel = l.title
 	case step == names.Apply && l.has(names.Index):
 		d.guess(d.eventIs(l.event))
@@ -60,14 +67,65 @@ func (d *decoder) followLabel(c spec.State) {
 	d.guesses = sure
 }
 
+// wordsOfChanges matches a label that may be about the voters, such as "ConfChange", and neither "Conflict" nor "Confirm".
+var wordsOfChanges = lazy.MustCompile(`(?i)config|conf.?(change|state)|membership`)
+
+func (l *line) mayChangeVoters() bool {
+	return l.event.Step == names.Reconfigure || l.event.Step == names.Unknown && wordsOfChanges().MatchString(l.title)
+}
+
+// mayBeRestart reports whether the label of the current line leaves open that its server restarts, before or after the state beside it.
+func (d *decoder) mayBeRestart() bool {
+	switch step := d.l.event.Step; {
+	case step == names.Recover && d.c.logsEarly:
+		return true
+	case step.Topic() == names.OfProcess: // a leader that has only been paused says the same
+		return d.hasMereLabel() && (d.l.role == spec.Follower || d.c.logsEarly)
+	default:
+		return step == names.Unknown && !d.use.keepsLeader
+	}
+}
+
+// followVolatileState reads such a label as a restart, if a follower's commit index or lastApplied falls on that line or on its next one.
+// As among states, only a commit index of 0 is sign enough for a pass.
+func (d *decoder) followVolatileState() {
+	l, s, was := d.l, d.s, &d.s.recorded
+	label := was.openLabel
+	if label != "" && was.leads && l.role == spec.Leader && d.uses[label] != nil {
+		d.uses[label].keepsLeader = true
+	}
+	if d.mayBeRestart() {
+		label = l.title
+	}
+	isSureRestart := s.restartsNext || l.event.Step.Topic() == names.OfProcess && !d.hasMereLabel()
+	if label == "" || isSureRestart || !d.c.Counted || l.role != spec.Follower {
+		return
+	}
+	switch commit := d.position(names.Commit); {
+	case commit == 0 && was.commit > 0:
+		s.restartsNext, d.c.GuessedRestart = true, true
+	case commit < was.commit, l.has(names.Applied) && d.position(names.Applied) < was.applied:
+		s.restartsNext = true
+		d.raise("lost state", fmt.Sprintf("%s has committed or applied less than before, which needs a restart; if %q is one, call it Restart",
+			d.c.NameOf(s.id), label))
+	}
+}
+
 // doubtMajority marks a win or a leader's commit as a guess, once a label has suggested other voters.
 func (d *decoder) doubtMajority() {
-	if d.c.changeLabel == "" || d.l.role != spec.Leader {
+	if d.c.changeLabel == "" || d.l.role != spec.Leader || d.l.number[names.Commit] > d.l.highestEnd() {
 		return
 	}
 	leader := d.leaderOf(d.recordedVote().CurrentTerm) // no voters explain a second one
 	if leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit {
 		d.guess(isNoStep(d.c.changeLabel))
+	}
+}
+
+// completeBatch adds the entries before an applied index, if a label without a command may stand for all of them.
+func (d *decoder) completeBatch(index uint64) {
+	if index > d.s.lastApply+1 && d.isLabelled() && !d.l.namesAction() && !d.l.hasCommand() {
+		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: index - 1}
 	}
 }
 

@@ -44,15 +44,17 @@ func (d *decoder) showsNewGrant(c spec.State) bool {
 
 // recordedState is what a server's last such line has shown, beyond what the machine has got from it.
 type recordedState struct {
-	applied    uint64 // since its last restart
-	term       uint64
-	leads      bool
-	hasLabel   bool // and not the name of an action
-	vote       spec.ID
-	snapshot   spec.Entry // its last one
-	end        uint64     // of its log
-	hasRequest bool       // of a leader, whose entries it may have written since
-	held       uint64     // the highest index that it has both acknowledged in that term and shown in its log
+	applied      uint64 // since its last restart
+	term, commit uint64
+	unwonTerm    uint64 // see [decoder.testLeadership]
+	leads        bool
+	hasLabel     bool   // and not the name of an action
+	openLabel    string // that label, if it may be a restart
+	vote         spec.ID
+	snapshot     spec.Entry // its last one
+	end          uint64     // of its log
+	hasRequest   bool       // of a leader, whose entries it may have written since
+	held         uint64     // the highest index that it has both acknowledged in that term and shown in its log
 }
 
 // beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
@@ -72,9 +74,6 @@ func (d *decoder) beginRecordedState() {
 		return
 	}
 	c := d.recordedVote()
-	if d.s.hasJustEntered && l.role == spec.Follower && c.CurrentTerm == d.s.term { // its last line was within that step
-		conventions.Settle(&d.c.Recording, d.ownAction("step down"))
-	}
 	hasVoted := was.vote != spec.Nil && c.CurrentTerm == was.term
 	if hasVoted && has(c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
@@ -104,12 +103,16 @@ func (d *decoder) followRecordedState() {
 	if was.term != s.term {
 		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
-	s.recorded = recordedState{term: s.term, end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
+	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	s.recorded.hasLabel = !l.namesAction()
+	if d.mayBeRestart() {
+		s.recorded.openLabel = l.title
+	}
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
+	s.recorded.unwonTerm = d.testLeadership(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
 	if d.showsSnapshot() {
@@ -118,6 +121,24 @@ func (d *decoder) followRecordedState() {
 	if l.has(names.Applied) && !restarts {
 		d.followApplied(was.applied)
 	}
+}
+
+// testLeadership doubts a line that shows a leader in a term which no step has let it win, and returns that term. The line may stand in
+// the middle of a step down, if the next one shows a follower there.
+func (d *decoder) testLeadership(was recordedState) uint64 {
+	l, s := d.l, d.s
+	term := l.number[l.first(names.NewTerm, names.OwnTerm, names.Term)]
+	isRoleDropped := l.event.Step == names.Persist || l.stepsDown() && !d.isAction()
+	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
+	switch {
+	case l.event.Step.Topic() == names.OfProcess: // a crash ends any role
+	case l.role == spec.Leader && term > s.led && cannotHaveWon && isRoleDropped:
+		d.raise(d.ownAction("step down"), fmt.Sprintf("%s shows itself as Leader of term %d, which it has not won", d.c.NameOf(s.id), term))
+		return term
+	case was.unwonTerm != 0 && term == was.unwonTerm && l.role == spec.Follower:
+		conventions.Settle(&d.c.Recording, d.ownAction("step down"))
+	}
+	return 0
 }
 
 // followRecordedVote adds that a new vote is on disk.

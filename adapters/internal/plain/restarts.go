@@ -3,6 +3,9 @@ package plain
 import (
 	"fmt"
 
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/header"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -15,7 +18,7 @@ import (
 // A simulation may write only this line for a restart, with the whole state after it.
 func (d *decoder) stops(c spec.State) {
 	hasLostState := d.s.role > spec.Follower || c.CommitIndex < d.s.commit
-	if d.isLabelled() && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
+	if d.l.hasWholeState() && (d.isLabelled() || d.c.WholeRun) && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
 		d.restart(c)
 		return
 	}
@@ -30,14 +33,31 @@ func (d *decoder) stops(c spec.State) {
 	d.s.hasStopped = true
 }
 
-// followStop adds the restart of a server that has stopped, and now shows the whole state of a follower.
-func (d *decoder) followStop() {
-	if l := d.l; d.s.hasStopped && d.isLabelled() && l.event.Step.Topic() != names.OfProcess {
-		if l.role == spec.Follower || l.event.Step == names.Timeout {
-			d.add(spec.Restart) // the log on this line is from a later time
-			d.s.restart(d.guesses)
+// addPendingRestart adds a restart that has had no line with a state. A marker or a label has announced it, or the server has stopped,
+// and now shows the whole state of a follower.
+func (d *decoder) addPendingRestart() {
+	l, s := d.l, d.s
+	isOfProcess := l.event.Step.Topic() == names.OfProcess
+	if d.isRecorded() {
+		if s.hasStopped && !isOfProcess { // in another role, it has only been paused
+			s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout
 		}
-		d.s.hasStopped = false // otherwise it has only been paused
+		d.followVolatileState()
+	}
+	if s.restartsNext && !isOfProcess && l.title != "" && !d.hasMereLabel() { // a state is that of the restart itself
+		d.add(spec.Restart)
+		s.restart(d.guesses)
+	}
+}
+
+// followMarker reads {"restart":"a"} where flags stand for our header. Under the header, the reader of calls does.
+func (d *decoder) followMarker() {
+	c := d.clusters[d.l.text(names.Group)]
+	if c == nil || !header.IsInFlags(d.groups) {
+		return
+	}
+	if id := c.Find(gjson.GetBytes(d.rec.Data, "restart").String()); id != spec.Nil {
+		c.serverOf(id).restartsNext = true
 	}
 }
 
@@ -184,5 +204,5 @@ func (d *decoder) restart(c spec.State) {
 // restart forgets the volatile state of s.
 func (s *server) restart(guesses []conventions.Guess) {
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
-	s.hasStopped, s.restartsNext, s.inherited, s.recorded.applied = false, false, 0, 0
+	s.hasStopped, s.restartsNext, s.inherited, s.recorded.applied, s.lastApply = false, false, 0, 0, 0
 }

@@ -115,6 +115,34 @@ func TestQuestionAcrossState(t *testing.T) {
 	require.Contains(t, d.Report.Findings[0].Message, "shows two commands at index 1")
 }
 
+// TestOpeningAcrossState: states from before the state was saved can still turn into events, with their messages. After 64 they stay states.
+func TestOpeningAcrossState(t *testing.T) {
+	const rest = `"commitIndex":0,"log":[],"config":{"voters":["a","b","c"]}}`
+	const candidate = `"server":"a","term":1,"role":"Candidate","votedFor":"a",` + rest
+	doubtOf := func(receiver string, ticks int) string {
+		lines := []string{`{"tracecheck":1,"voters":["a","b","c"],"wholeRun":true}`,
+			`{"action":"Timeout",` + candidate, `{"action":"RequestVote","to":"b","messageTerm":1,` + candidate}
+		for i := range ticks {
+			lines = append(lines, fmt.Sprintf(`{"action":"Tick","time":%d,%s`, i, candidate))
+		}
+		lines = append(lines, `{"action":"HandleRequestVoteRequest","from":"a","messageTerm":1,"voteGranted":true,"server":"`+receiver+
+			`","term":0,"role":"Follower","votedFor":null,`+rest)
+		a, err := check.Choose([][]byte{[]byte(lines[0])}, nil)
+		require.NoError(t, err)
+		d := check.NewKeyed(a, "trace", check.Options{})
+		for i, line := range lines {
+			require.NoError(t, d.Take(&ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(i+1))}))
+			d = thawed(t, d)
+		}
+		require.NoError(t, d.Finish())
+		require.Empty(t, d.Report.Findings)
+		return d.Report.Summary.Doubt.Why
+	}
+	require.Empty(t, doubtOf("b", 61))
+	require.Contains(t, doubtOf("c", 0), "no line of a sends")
+	require.Contains(t, doubtOf("b", 62), "its state lacks that term")
+}
+
 // TestStateWithGroupKey: the state of a trace whose lines name their cluster knows these names.
 func TestStateWithGroupKey(t *testing.T) {
 	a := etcdraft.Keyed("test")
