@@ -67,8 +67,8 @@ func (d *decoder) followLabel(c spec.State) {
 	d.guesses = sure
 }
 
-// wordsOfChanges matches a label that may be about the voters, such as "ConfChange", and neither "Conflict" nor "Confirm".
-var wordsOfChanges = lazy.MustCompile(`(?i)config|conf.?(change|state)|membership`)
+// wordsOfChanges matches a label that may change the voters.
+var wordsOfChanges = lazy.MustCompile(`(?i)reconfig|(conf|membership).?change`)
 
 func (l *line) mayChangeVoters() bool {
 	return l.event.Step == names.Reconfigure || l.event.Step == names.Unknown && wordsOfChanges().MatchString(l.title)
@@ -87,12 +87,12 @@ func (d *decoder) mayBeRestart() bool {
 }
 
 // followVolatileState reads such a label as a restart, if a follower's commit index or lastApplied falls on that line or on its next one.
-// As among states, only a commit index of 0 is sign enough for a pass.
+// As among states, only a commit index of 0 is sign enough for a pass. Beside an action, the label must suggest the restart too.
 func (d *decoder) followVolatileState() {
 	l, s, was := d.l, d.s, &d.s.recorded
 	label := was.openLabel
-	if label != "" && was.leads && l.role == spec.Leader && d.uses[label] != nil {
-		d.uses[label].keepsLeader = true
+	if u := d.uses[label]; u != nil && (u.keepsLeader || was.leads && l.role == spec.Leader) {
+		u.keepsLeader, label = true, ""
 	}
 	if d.mayBeRestart() {
 		label = l.title
@@ -102,7 +102,7 @@ func (d *decoder) followVolatileState() {
 		return
 	}
 	switch commit := d.position(names.Commit); {
-	case commit == 0 && was.commit > 0:
+	case commit == 0 && was.commit > 0 && (d.hasMereLabel() || names.EventOf(label).Step != names.Unknown):
 		s.restartsNext, d.c.GuessedRestart = true, true
 	case commit < was.commit, l.has(names.Applied) && d.position(names.Applied) < was.applied:
 		s.restartsNext = true

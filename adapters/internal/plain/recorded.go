@@ -124,18 +124,18 @@ func (d *decoder) followRecordedState() {
 }
 
 // testLeadership doubts a line that shows a leader in a term which no step has let it win, and returns that term. The line may stand in
-// the middle of a step down, if the next one shows a follower there.
+// the middle of a step down, if the next one shows a follower there, or its Timeout.
 func (d *decoder) testLeadership(was recordedState) uint64 {
 	l, s := d.l, d.s
 	term := l.number[l.first(names.NewTerm, names.OwnTerm, names.Term)]
-	isRoleDropped := l.event.Step == names.Persist || l.stepsDown() && !d.isAction()
+	isRoleDropped := d.isLabelled() && (l.event.Step == names.Persist || l.stepsDown() && !d.isAction())
 	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
 	switch {
 	case l.event.Step.Topic() == names.OfProcess: // a crash ends any role
 	case l.role == spec.Leader && term > s.led && cannotHaveWon && isRoleDropped:
 		d.raise(d.ownAction("step down"), fmt.Sprintf("%s shows itself as Leader of term %d, which it has not won", d.c.NameOf(s.id), term))
 		return term
-	case was.unwonTerm != 0 && term == was.unwonTerm && l.role == spec.Follower:
+	case was.unwonTerm != 0 && (term == was.unwonTerm && l.role == spec.Follower || l.event.Step == names.Timeout && l.role != spec.Leader):
 		conventions.Settle(&d.c.Recording, d.ownAction("step down"))
 	}
 	return 0

@@ -37,15 +37,20 @@ func (d *decoder) stops(c spec.State) {
 // and now shows the whole state of a follower.
 func (d *decoder) addPendingRestart() {
 	l, s := d.l, d.s
-	isOfProcess := l.event.Step.Topic() == names.OfProcess
+	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
 	if d.isRecorded() {
-		if s.hasStopped && !isOfProcess { // in another role, it has only been paused
+		if hasStopped && !isOfProcess { // in another role, it has only been paused
 			s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout
 		}
 		d.followVolatileState()
 	}
-	if s.restartsNext && !isOfProcess && l.title != "" && !d.hasMereLabel() { // a state is that of the restart itself
+	switch {
+	case !s.restartsNext, isOfProcess, l.title == "": // a state is that of the restart itself
+	case !d.hasMereLabel():
 		d.add(spec.Restart)
+		s.restart(d.guesses)
+	case hasStopped && l.highestEnd() > s.end: // it has taken entries since
+		setLastIndex(&d.add(spec.Restart).After, s.end)
 		s.restart(d.guesses)
 	}
 }
