@@ -31,8 +31,8 @@ import (
 //	live   is check, and demands the same of a live input, and of flags in place of the header
 //	sniff  prints the score of each line
 //
-// The argument "whole" declares a whole run of n1, n2 and n3, or of those in "voters". With "detect", any adapter may be
-// chosen. An input line "mapping: YAML" is a line of the mapping, and "file: NAME" begins the log of one server.
+// The argument "whole" declares a whole run of n1, n2 and n3, or of those in "voters", and "complete" that no line is missing. With "detect",
+// any adapter may be chosen. An input line "mapping: YAML" is a line of the mapping, and "file: NAME" begins the log of one server.
 func TestLines(t *testing.T) {
 	datadriven.Walk(t, "../testdata/lines", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -53,6 +53,7 @@ func caseOf(t *testing.T, d *datadriven.TestData) testCase {
 		c.options = wholeRun
 		d.MaybeScanArgs(t, "voters", &c.options.Voters)
 	}
+	c.options.Complete = c.options.Complete || d.HasArg("complete")
 	file, yaml := "", ""
 	for line := range strings.SplitSeq(d.Input, "\n") {
 		switch key, value, _ := strings.Cut(line, ": "); key {
