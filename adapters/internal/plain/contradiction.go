@@ -18,7 +18,9 @@ func (l *line) contradictsAnswer() bool {
 		return false
 	case l.event.Step == names.RequestVote:
 		return term != l.number[names.MessageTerm] || l.has(names.Vote) && l.text(names.Vote) != l.text(names.From)
-	case l.event.Step != names.AppendEntries, l.negative[names.PrevIndex]:
+	case l.event.Step != names.AppendEntries:
+		return false
+	case l.negative[names.PrevIndex] && !(l.has(names.Log) && l.negative[names.Commit]): // from 0, only a whole list compares with a count
 		return false
 	}
 	match, prev := l.number[names.Match], l.number[names.PrevIndex]

@@ -206,8 +206,9 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 		c.CurrentTerm < d.messageTerm() { // this step does not lead there
 		before.CurrentTerm = c.CurrentTerm
 	}
+	hasNeverStood := d.c.WholeRun && d.timeoutNames() > 0 && s.stoodBy == "" && s.stood == 0
 	if d.l.event.Step == names.RequestVote && c.VotedFor == spec.Nil || // the line may stand between the new term and the vote
-		c.VotedFor == s.id { // a candidate's own vote needs no line
+		c.VotedFor == s.id && !hasNeverStood { // a candidate's own vote needs no line
 		before.VotedFor = c.VotedFor
 	}
 	return before

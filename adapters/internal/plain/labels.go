@@ -44,9 +44,22 @@ func (d *decoder) observeLabelled(c spec.State) {
 	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
 	default:
+		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
+			d.hidesRequests()
+		}
 		d.observeState(c)
 		d.followLabel(c)
 	}
+}
+
+// takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, although its last line had no request.
+func (d *decoder) takesEntriesUnasked(c spec.State) bool {
+	leader := d.leaderOf(c.CurrentTerm)
+	if c.Role != spec.Follower || leader == nil || d.s.recorded.hasRequest {
+		return false
+	}
+	end := d.l.highestEnd()
+	return end > d.s.end && end <= leader.end
 }
 
 // followLabel adds what a label suggests, and its state c cannot show.
@@ -55,7 +68,7 @@ func (d *decoder) followLabel(c spec.State) {
 	switch step := l.event.Step; {
 	case d.c.elected && l.mayChangeVoters():
 		d.c.changeLabel = l.title
-	case step == names.Unknown && c.Role == spec.Follower && !d.use.keepsLeader:
+	case c.Role == spec.Follower && d.mayBeRestart():
 		d.s.unknownLabel = l.title
 	case step == names.Apply && l.has(names.Index):
 		d.guess(d.eventIs(l.event))

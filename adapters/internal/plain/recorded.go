@@ -74,8 +74,8 @@ func (d *decoder) beginRecordedState() {
 		return
 	}
 	c := d.recordedVote()
-	hasVoted := was.vote != spec.Nil && c.CurrentTerm == was.term
-	if hasVoted && has(c, spec.HasVote) && c.VotedFor != was.vote {
+	precedesStep := was.vote != spec.Nil || c.VotedFor == d.s.id && l.role == spec.Follower && l.grantsVote() // a follower does not vote for itself
+	if precedesStep && c.CurrentTerm == was.term && has(c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
 	}
 }
