@@ -20,7 +20,7 @@ func (l *line) contradictsAnswer() bool {
 		return term != l.number[names.MessageTerm] || l.has(names.Vote) && l.text(names.Vote) != l.text(names.From)
 	case l.event.Step != names.AppendEntries:
 		return false
-	case l.negative[names.PrevIndex] && !(l.has(names.Log) && l.negative[names.Commit]): // from 0, only a whole list compares with a count
+	case l.negative[names.PrevIndex] && (!l.has(names.Log) || !l.negative[names.Commit]): // from 0, only a whole list compares with a count
 		return false
 	}
 	match, prev := l.number[names.Match], l.number[names.PrevIndex]

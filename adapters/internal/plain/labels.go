@@ -1,8 +1,6 @@
 package plain
 
 import (
-	"fmt"
-
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
@@ -27,9 +25,7 @@ func (d *decoder) hasMereLabel() bool {
 	case e.IsMessage(): // every server may have a timer of that name
 		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
 	case e.Step == names.Recover: // in another role, it has only been paused
-		return l.role != spec.Follower || e.Certainty == names.Likely
-	case e.Step == names.Reconfigure:
-		return !l.isStated()
+		return l.role != spec.Follower
 	case e.Step.Topic() == names.OfState:
 		return !l.hasAny(names.EntryTerm, names.Entries)
 	}
@@ -56,6 +52,9 @@ func (d *decoder) observeLabelled(c spec.State) {
 func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	leader := d.leaderOf(c.CurrentTerm)
 	if c.Role != spec.Follower || leader == nil || d.s.recorded.hasRequest {
+		return false
+	}
+	if leader.end <= d.s.end { // that saves parsing most logs
 		return false
 	}
 	end := d.l.highestEnd()
@@ -87,68 +86,24 @@ func (l *line) mayChangeVoters() bool {
 	return l.event.Step == names.Reconfigure || l.event.Step == names.Unknown && wordsOfChanges().MatchString(l.title)
 }
 
-// mayBeRestart reports whether the label of the current line leaves open that its server restarts, before or after the state beside it.
-func (d *decoder) mayBeRestart() bool {
-	switch step := d.l.event.Step; {
-	case step == names.Recover && d.c.logsEarly:
-		return true
-	case step.Topic() == names.OfProcess: // a leader that has only been paused says the same
-		return d.hasMereLabel() && (d.l.role == spec.Follower || d.c.logsEarly)
-	default:
-		return step == names.Unknown && !d.use.keepsLeader
-	}
-}
-
-// followVolatileState reads such a label as a restart, if a follower's commit index or lastApplied falls on that line or on its next one.
-// As among states, only a commit index of 0 is sign enough for a pass. Beside an action, the label must suggest the restart too.
-func (d *decoder) followVolatileState() {
-	l, s, was := d.l, d.s, &d.s.recorded
-	label := was.openLabel
-	if u := d.uses[label]; u != nil && (u.keepsLeader || was.leads && l.role == spec.Leader) {
-		u.keepsLeader, label = true, ""
-	}
-	if d.mayBeRestart() {
-		label = l.title
-	}
-	isSureRestart := s.restartsNext || l.event.Step.Topic() == names.OfProcess && !d.hasMereLabel()
-	if label == "" || isSureRestart || !d.c.Counted || l.role != spec.Follower {
-		return
-	}
-	switch commit := d.position(names.Commit); {
-	case commit == 0 && was.commit > 0 && (d.hasMereLabel() || names.EventOf(label).Step != names.Unknown):
-		s.restartsNext, d.c.GuessedRestart = true, true
-	case commit < was.commit, l.has(names.Applied) && d.position(names.Applied) < was.applied:
-		s.restartsNext = true
-		d.raise("lost state", fmt.Sprintf("%s has committed or applied less than before, which needs a restart; if %q is one, call it Restart",
-			d.c.NameOf(s.id), label))
-	}
-}
-
 // doubtMajority marks a win or a leader's commit as a guess, once a label has suggested other voters.
 func (d *decoder) doubtMajority() {
-	if d.c.changeLabel == "" || d.l.role != spec.Leader || d.l.number[names.Commit] > d.l.highestEnd() {
+	if d.c.changeLabel == "" || d.l.role != spec.Leader {
 		return
 	}
 	leader := d.leaderOf(d.recordedVote().CurrentTerm) // no voters explain a second one
-	if leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit {
+	needsMajority := leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit
+	if needsMajority && d.l.number[names.Commit] <= d.l.highestEnd() { // nor a commit beyond the log
 		d.guess(isNoStep(d.c.changeLabel))
 	}
 }
 
-// completeBatch adds the entries before an applied index, if a label without a command may stand for all of them.
-func (d *decoder) completeBatch(index uint64) {
-	if index > d.s.lastApply+1 && d.isLabelled() && !d.l.namesAction() && !d.l.hasCommand() {
-		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: index - 1}
+// doubtSkippedApply allows that a label without a command stands for several committed entries, if its index skips some.
+func (d *decoder) doubtSkippedApply(index uint64) {
+	mayBeBatch := d.isLabelled() && !d.l.namesAction() && !d.l.hasCommand()
+	if mayBeBatch && index > d.s.lastApply+1 && index <= d.position(names.Commit) {
+		d.doubtEvent()
 	}
-}
-
-// doubtRepeatedApply allows for a restart behind an unknown label, if a server applies an index again.
-func (d *decoder) doubtRepeatedApply(index uint64) {
-	s := d.s
-	if s.unknownLabel != "" && index <= s.lastApply {
-		d.guess(isNoStep(s.unknownLabel))
-	}
-	s.unknownLabel, s.lastApply = "", index
 }
 
 // keepsStoredState reports whether c has nothing new, as after a restart.

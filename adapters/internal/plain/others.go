@@ -51,6 +51,7 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 	if d.mayBeEventID(name) || !d.turnTo(name) {
 		return noStep
 	}
+	d.addPendingRestart()
 	isUnknown := l.event.Step == names.Unknown && l.title != ""
 	if isUnknown && d.c.Counted && !l.isState() { // the user has promised a line for each step, and this may be one
 		base := d.guesses

@@ -50,6 +50,7 @@ type recordedState struct {
 	leads        bool
 	hasLabel     bool   // and not the name of an action
 	openLabel    string // that label, if it may be a restart
+	isOfProcess  bool   // its words suggest one
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
 	end          uint64     // of its log
@@ -80,9 +81,13 @@ func (d *decoder) beginRecordedState() {
 	}
 }
 
+func (l *line) recordedTerm() uint64 {
+	return l.number[l.first(names.NewTerm, names.OwnTerm, names.Term)]
+}
+
 // recordedVote returns the term and the vote on the current line.
 func (d *decoder) recordedVote() spec.State {
-	c := inTerm(d.l.number[d.l.first(names.NewTerm, names.OwnTerm, names.Term)])
+	c := inTerm(d.l.recordedTerm())
 	if d.l.has(names.Vote) {
 		d.showsVote(&c)
 	}
@@ -106,7 +111,7 @@ func (d *decoder) followRecordedState() {
 	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	s.recorded.hasLabel = !l.namesAction()
 	if d.mayBeRestart() {
-		s.recorded.openLabel = l.title
+		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
@@ -127,7 +132,7 @@ func (d *decoder) followRecordedState() {
 // the middle of a step down, if the next one shows a follower there, or its Timeout.
 func (d *decoder) testLeadership(was recordedState) uint64 {
 	l, s := d.l, d.s
-	term := l.number[l.first(names.NewTerm, names.OwnTerm, names.Term)]
+	term := l.recordedTerm()
 	isRoleDropped := d.isLabelled() && (l.event.Step == names.Persist || l.stepsDown() && !d.isAction())
 	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
 	switch {

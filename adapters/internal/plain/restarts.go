@@ -3,9 +3,6 @@ package plain
 import (
 	"fmt"
 
-	"github.com/tidwall/gjson"
-
-	"github.com/tracecheck/tracecheck/adapters/internal/header"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -18,7 +15,7 @@ import (
 // A simulation may write only this line for a restart, with the whole state after it.
 func (d *decoder) stops(c spec.State) {
 	hasLostState := d.s.role > spec.Follower || c.CommitIndex < d.s.commit
-	if d.l.hasWholeState() && (d.isLabelled() || d.c.WholeRun) && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
+	if d.showsProcessState() && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
 		d.restart(c)
 		return
 	}
@@ -31,39 +28,6 @@ func (d *decoder) stops(c spec.State) {
 	}
 	d.step(spec.Stop, c)
 	d.s.hasStopped = true
-}
-
-// addPendingRestart adds a restart that has had no line with a state. A marker or a label has announced it, or the server has stopped,
-// and now shows the whole state of a follower.
-func (d *decoder) addPendingRestart() {
-	l, s := d.l, d.s
-	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
-	if d.isRecorded() {
-		if hasStopped && !isOfProcess { // in another role, it has only been paused
-			s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout
-		}
-		d.followVolatileState()
-	}
-	switch {
-	case !s.restartsNext, isOfProcess, l.title == "": // a state is that of the restart itself
-	case !d.hasMereLabel():
-		d.add(spec.Restart)
-		s.restart(d.guesses)
-	case hasStopped && l.highestEnd() > s.end: // it has taken entries since
-		setLastIndex(&d.add(spec.Restart).After, s.end)
-		s.restart(d.guesses)
-	}
-}
-
-// followMarker reads {"restart":"a"} where flags stand for our header. Under the header, the reader of calls does.
-func (d *decoder) followMarker() {
-	c := d.clusters[d.l.text(names.Group)]
-	if c == nil || !header.IsInFlags(d.groups) {
-		return
-	}
-	if id := c.Find(gjson.GetBytes(d.rec.Data, "restart").String()); id != spec.Nil {
-		c.serverOf(id).restartsNext = true
-	}
 }
 
 // starts reads a line that may say that its server has started.
