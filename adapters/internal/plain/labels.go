@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"fmt"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
@@ -40,25 +42,37 @@ func (d *decoder) observeLabelled(c spec.State) {
 	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
 	default:
-		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
+		mayHandleRequest := step == names.Unknown || step == names.Persist // a write may precede the line of its handler
+		if mayHandleRequest && d.takesEntriesUnasked(c) {
 			d.hidesRequests()
 		}
 		d.observeState(c)
+		d.testLeadersEntries()
 		d.followLabel(c)
 	}
 }
 
-// takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, although its last line had no request.
+// takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.
 func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	leader := d.leaderOf(c.CurrentTerm)
-	if c.Role != spec.Follower || leader == nil || d.s.recorded.hasRequest {
+	if c.Role != spec.Follower || leader == nil {
 		return false
 	}
 	if leader.end <= d.s.end { // that saves parsing most logs
 		return false
 	}
 	end := d.l.highestEnd()
-	return end > d.s.end && end <= leader.end
+	return end > max(d.s.end, d.s.request.LogIndex+d.s.request.Entries) && end <= leader.end
+}
+
+// testLeadersEntries doubts a log that is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
+func (d *decoder) testLeadersEntries() {
+	s, leader := d.s, d.leaderOf(d.s.endTerm)
+	showsAppendsFirst := d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly
+	if showsAppendsFirst && leader != nil && leader.leads(s.endTerm) && s.end > leader.end {
+		d.raise("entry ahead", fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown",
+			d.c.NameOf(s.id), s.end, s.endTerm, d.c.NameOf(leader.id)))
+	}
 }
 
 // followLabel adds what a label suggests, and its state c cannot show.

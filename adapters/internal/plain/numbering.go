@@ -73,7 +73,7 @@ func (d *decoder) learnNumbering() {
 	if l.has(names.Length) {
 		d.suppose(conventions.DummyEntry, d.lengthHasDummy())
 	}
-	if l.has(names.Log) && l.hasWholeState() && d.holds(conventions.CommitsFromZero) && d.holds(conventions.IndexesFromZero) { // its requests count as its log does
+	if l.has(names.Log) && l.hasWholeState() && d.holds(conventions.CommitsFromZero) && d.mayEndsCountFromZero() {
 		d.suppose(conventions.EndsFromZero, true)
 	}
 	if d.showsSnapshot() {
@@ -82,6 +82,14 @@ func (d *decoder) learnNumbering() {
 		}
 		d.learn(conventions.Compaction, true)
 	}
+}
+
+// mayEndsCountFromZero is for a whole state whose commit index does. Requests count as the log does. If no line has shown that, so does the
+// first matchIndex that reaches a leader, unless it is the length of the log.
+func (d *decoder) mayEndsCountFromZero() bool {
+	l, match := d.l, d.l.number[names.Match]
+	isFirstMatch := match > 0 && l.role == spec.Leader && !d.c.Conventions.Knows(conventions.EndsFromZero)
+	return d.holds(conventions.IndexesFromZero) || isFirstMatch && match < l.highestEnd()
 }
 
 func (d *decoder) learnCommitNumbering() {
