@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -41,15 +42,24 @@ func (d *decoder) observeLabelled(c spec.State) {
 		d.observe(c)
 	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
+	case step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c):
+		d.awaitHandler(c)
 	default:
-		mayHandleRequest := step == names.Unknown || step == names.Persist // a write may precede the line of its handler
-		if mayHandleRequest && d.takesEntriesUnasked(c) {
+		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
 			d.hidesRequests()
 		}
 		d.observeState(c)
 		d.testLeadersEntries()
 		d.followLabel(c)
 	}
+}
+
+// awaitHandler reads the state c of a write that may precede the line of its handler. That line must show the log and the commit index.
+func (d *decoder) awaitHandler(c spec.State) {
+	d.l.setText(names.Log, "")
+	d.excuse(&c, logEnd|spec.HasCommit)
+	d.step(spec.Observe, c)
+	d.raise(d.ownAction("handler"), fmt.Sprintf("%s stores entries that no request has brought it", d.c.NameOf(d.s.id)))
 }
 
 // takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.
@@ -61,15 +71,19 @@ func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	if leader.end <= d.s.end { // that saves parsing most logs
 		return false
 	}
-	end := d.l.highestEnd()
-	return end > max(d.s.end, d.s.request.LogIndex+d.s.request.Entries) && end <= leader.end
+	end, brought := d.l.highestEnd(), d.s.request.LogIndex+d.s.request.Entries
+	if d.s.writes.term == c.CurrentTerm { // it has answered that request
+		brought = max(brought, d.s.writes.reach)
+	}
+	return end > max(d.s.end, brought) && end <= leader.end
 }
 
 // testLeadersEntries doubts a log that is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
 func (d *decoder) testLeadersEntries() {
 	s, leader := d.s, d.leaderOf(d.s.endTerm)
 	showsAppendsFirst := d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly
-	if showsAppendsFirst && leader != nil && leader.leads(s.endTerm) && s.end > leader.end {
+	hasUnnamedRequests := d.c.Conventions.Denies(conventions.Requests) // a named one shows what the leader has
+	if hasUnnamedRequests && showsAppendsFirst && leader != nil && leader.leads(s.endTerm) && s.end > leader.end {
 		d.raise("entry ahead", fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown",
 			d.c.NameOf(s.id), s.end, s.endTerm, d.c.NameOf(leader.id)))
 	}

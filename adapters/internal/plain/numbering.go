@@ -85,11 +85,11 @@ func (d *decoder) learnNumbering() {
 }
 
 // mayEndsCountFromZero is for a whole state whose commit index does. Requests count as the log does. If no line has shown that, so does the
-// first matchIndex that reaches a leader, unless it is the length of the log.
+// first matchIndex that reaches a leader, if it is one below the length of its sender's log.
 func (d *decoder) mayEndsCountFromZero() bool {
-	l, match := d.l, d.l.number[names.Match]
-	isFirstMatch := match > 0 && l.role == spec.Leader && !d.c.Conventions.Knows(conventions.EndsFromZero)
-	return d.holds(conventions.IndexesFromZero) || isFirstMatch && match < l.highestEnd()
+	l := d.l
+	isAnswer := l.has(names.Match) && !l.negative[names.Match] && l.role == spec.Leader
+	return d.holds(conventions.IndexesFromZero) || isAnswer && l.number[names.Match]+1 == d.named(names.From).end
 }
 
 func (d *decoder) learnCommitNumbering() {

@@ -51,6 +51,7 @@ type recordedState struct {
 	hasLabel     bool   // and not the name of an action
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
+	isPersist    bool
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
 	end          uint64     // of its log
@@ -109,11 +110,14 @@ func (d *decoder) followRecordedState() {
 		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
 	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
-	s.recorded.hasLabel = !l.namesAction()
+	s.recorded.hasLabel, s.recorded.isPersist = !l.namesAction(), l.event.Step == names.Persist
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
+	if s.recorded.hasRequest && s.end > was.end && was.isPersist { // see [decoder.awaitHandler]
+		conventions.Settle(&d.c.Recording, d.ownAction("handler"))
+	}
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
