@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
@@ -42,7 +43,7 @@ func (d *decoder) observeLabelled(c spec.State) {
 		d.observe(c)
 	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
-	case step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c):
+	case step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c) && d.copiesLeader(c):
 		d.awaitHandler(c)
 	default:
 		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
@@ -60,6 +61,14 @@ func (d *decoder) awaitHandler(c spec.State) {
 	d.excuse(&c, logEnd|spec.HasCommit)
 	d.step(spec.Observe, c)
 	d.raise(d.ownAction("handler"), fmt.Sprintf("%s stores entries that no request has brought it", d.c.NameOf(d.s.id)))
+}
+
+// copiesLeader reports whether a request of the known leader can have given the log and the commit index on a line with the state c.
+// Any others must reach the machine.
+func (d *decoder) copiesLeader(c spec.State) bool {
+	leader := d.leaderOf(c.CurrentTerm)
+	isPrefix := strings.HasPrefix(leader.logText, strings.TrimSuffix(d.l.text(names.Log), "]")) && c.LastTerm <= leader.endTerm
+	return isPrefix && c.CommitIndex >= d.s.commit && c.CommitIndex <= min(d.l.highestEnd(), d.shared().committed)
 }
 
 // takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.
