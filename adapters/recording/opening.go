@@ -62,7 +62,7 @@ func (r *reader) LookAhead(head [][]byte) {
 			continue
 		}
 		r.survey(&l, text)
-		if l.shape == ofCall || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
+		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent

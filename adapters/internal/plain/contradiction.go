@@ -27,7 +27,17 @@ func (l *line) contradictsAnswer() bool {
 	if !l.has(names.Match) && prev >= l.number[names.Commit] { // see [decoder.followOvertakenRequest]
 		match = prev + max(gjson.Get(l.text(names.Entries), "#").Uint(), l.number[names.Count])
 	}
-	return term < l.number[names.MessageTerm] || l.highestEnd() < match
+	return term < l.number[names.MessageTerm] || l.highestEnd() < match || match > prev && l.keepsOlderEntries(match-prev)
+}
+
+// keepsOlderEntries reports whether the log on a line ends in an earlier term than the nth entry of its request.
+func (l *line) keepsOlderEntries(n uint64) bool {
+	log, entries := gjson.Parse(l.text(names.Log)).Array(), gjson.Parse(l.text(names.Entries)).Array()
+	if len(log) == 0 || n > uint64(len(entries)) {
+		return false
+	}
+	own := log[len(log)-1].Get("term").Uint()
+	return own != 0 && own < entries[n-1].Get("term").Uint()
 }
 
 // highestEnd returns the highest index at which the log on a line may end.

@@ -180,7 +180,7 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 		}
 	case d.mayPrecedeWrite() && d.isWholeMessage(x):
 		d.takeLogBeforeAnswer(x, c)
-		precedesStep := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != "" && d.headers != nil
+		precedesStep := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != "" && d.isOfRecording()
 		if c.Role == spec.Candidate && precedesStep && !d.hasLeftRole(*c) && !d.followsStep(*c) {
 			c.Role = spec.Follower
 		}

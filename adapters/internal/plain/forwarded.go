@@ -19,8 +19,7 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	s := d.s
 	hasNoNewEntry := c.LastIndex <= max(s.end, s.unwritten.last.Index)
 	followsEarlyHandler := (d.c.earlyHandler != "" || d.c.logsEarly) && s.followed == s.term // whose write this line is the first to show
-	isOfRecording := d.isRecorded() || d.headers != nil
-	return hasNoNewEntry || followsEarlyHandler || isOfRecording && d.mayHaveReceived(c)
+	return hasNoNewEntry || followsEarlyHandler || d.isOfRecording() && d.mayHaveReceived(c)
 }
 
 // mayHaveReceived reports whether the new last entry in c may have come from a leader.

@@ -2,7 +2,6 @@ package plain
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
@@ -12,12 +11,15 @@ import (
 
 // Among the actions of a recording, other states may have any label. This file keeps our guess about a label from weakening its state.
 
-// isLabelled reports whether the current line is an event with a whole state under our header. That state counts, whatever the event means.
+// isOfRecording reports whether the input has our header. A whole run stands for that once it has shown an action with a whole state.
+func (d *decoder) isOfRecording() bool { return d.headers != nil || d.recordsActions }
+
+// isLabelled reports whether the current line is an event with a whole state in such an input. That state counts, whatever the event means.
 func (d *decoder) isLabelled() bool {
 	l := d.l
-	isOfRaft := d.headers != nil && !d.headers.Common.IsKRaft && !l.saysEpoch // Kafka has no recordings of states
+	isOfKafka := l.saysEpoch || d.headers != nil && d.headers.Common.IsKRaft // it has no recordings of states
 	hasOwnTitle := l.title != "" && !l.isMapped
-	return isOfRaft && hasOwnTitle && l.hasWholeState()
+	return d.isOfRecording() && !isOfKafka && hasOwnTitle && l.hasWholeState()
 }
 
 // hasMereLabel reports whether the event of such a line is no sure step, as "Tick" and "DropMessage" are not. The line is then only a state.
@@ -29,7 +31,7 @@ func (d *decoder) hasMereLabel() bool {
 	case e.IsMessage(): // every server may have a timer of that name
 		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
 	case e.Step == names.Recover: // in another role, it has only been paused
-		return l.role != spec.Follower
+		return l.role != spec.Follower || e.Certainty == names.Likely
 	case e.Step.Topic() == names.OfState:
 		return !l.hasAny(names.EntryTerm, names.Entries)
 	}
@@ -41,34 +43,21 @@ func (d *decoder) observeLabelled(c spec.State) {
 	switch step := d.l.event.Step; {
 	case step == names.Persist && c.CurrentTerm > d.s.term && c.Role == d.s.role: // the role and the vote may change next
 		d.observe(c)
-	case step.Topic() == names.OfProcess && step != names.Stop && c.Role == spec.Follower && d.keepsStoredState(c):
+	case d.isEnteringTerm(c):
+		d.awaitStepDown()
+	case (step == names.Restart || step == names.Recover && d.s.hasLostState(c)) && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
 	case step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c) && d.copiesLeader(c):
 		d.awaitHandler(c)
 	default:
 		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
 			d.hidesRequests()
+			d.testSentEntries(c)
 		}
 		d.observeState(c)
 		d.testLeadersEntries()
 		d.followLabel(c)
 	}
-}
-
-// awaitHandler reads the state c of a write that may precede the line of its handler. That line must show the log and the commit index.
-func (d *decoder) awaitHandler(c spec.State) {
-	d.l.setText(names.Log, "")
-	d.excuse(&c, logEnd|spec.HasCommit)
-	d.step(spec.Observe, c)
-	d.raise(d.ownAction("handler"), fmt.Sprintf("%s stores entries that no request has brought it", d.c.NameOf(d.s.id)))
-}
-
-// copiesLeader reports whether a request of the known leader can have given the log and the commit index on a line with the state c.
-// Any others must reach the machine.
-func (d *decoder) copiesLeader(c spec.State) bool {
-	leader := d.leaderOf(c.CurrentTerm)
-	isPrefix := strings.HasPrefix(leader.logText, strings.TrimSuffix(d.l.text(names.Log), "]")) && c.LastTerm <= leader.endTerm
-	return isPrefix && c.CommitIndex >= d.s.commit && c.CommitIndex <= min(d.l.highestEnd(), d.shared().committed)
 }
 
 // takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.
@@ -87,6 +76,14 @@ func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	return end > max(d.s.end, brought) && end <= leader.end
 }
 
+// testSentEntries doubts such entries if the leader's requests have lines, and none has carried them.
+func (d *decoder) testSentEntries(c spec.State) {
+	leader, end := d.leaderOf(c.CurrentTerm), d.l.highestEnd()
+	if d.c.WholeRun && d.knowsOrder() && leader.sentEnd != 0 && end > max(leader.sentEnd, leader.recorded.snapshot.Index) {
+		d.raise("unsent entry", fmt.Sprintf("%s has entry %d, which no request of its leader %s has carried", d.c.NameOf(d.s.id), end, d.c.NameOf(leader.id)))
+	}
+}
+
 // testLeadersEntries doubts a log that is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
 func (d *decoder) testLeadersEntries() {
 	s, leader := d.s, d.leaderOf(d.s.endTerm)
@@ -101,6 +98,9 @@ func (d *decoder) testLeadersEntries() {
 // followLabel adds what a label suggests, and its state c cannot show.
 func (d *decoder) followLabel(c spec.State) {
 	l, sure := d.l, d.guesses
+	if l.event.Step == names.Unknown && l.has(names.Index) && d.position(names.Index) <= c.CommitIndex { // it may apply that entry
+		d.testCommand()
+	}
 	switch step := l.event.Step; {
 	case d.c.elected && l.mayChangeVoters():
 		d.c.changeLabel = l.title

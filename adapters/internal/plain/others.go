@@ -178,11 +178,7 @@ func (d *decoder) mayHaveLostTerm(term uint64) bool {
 func (d *decoder) testIndex() {
 	l, s := d.l, d.s
 	index := l.number[names.Index]
-	if l.hasCommand() {
-		if _, differs := d.show(subject{kind: commandOf, event: l.title, index: index}, d.commandOn(l).hash); differs {
-			d.askStep(fmt.Sprintf("shows two commands at index %d", index), "Apply")
-		}
-	}
+	d.testCommand()
 	if l.hasPeer() { // it may be a place in the peer's log
 		return
 	}
@@ -197,6 +193,17 @@ func (d *decoder) testIndex() {
 	d.show(subject{kind: lastIndexOf, event: l.title}, index)
 	if !isNotFirst && index < min(earlier.value, d.shared().committed) {
 		d.askStep(fmt.Sprintf("shows index %d at a new leader, and later entries are committed", index), "Append")
+	}
+}
+
+// testCommand asks about an unknown event that has shown another command at the same index.
+func (d *decoder) testCommand() {
+	l, index := d.l, d.l.number[names.Index]
+	if !l.hasCommand() {
+		return
+	}
+	if _, differs := d.show(subject{kind: commandOf, event: l.title, index: index}, d.commandOn(l).hash); differs {
+		d.askStep(fmt.Sprintf("shows two commands at index %d", index), "Apply")
 	}
 }
 

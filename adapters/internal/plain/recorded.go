@@ -20,11 +20,8 @@ func (l *line) hasWholeState() bool {
 	return l.paths[names.Log] != "" || l.hasNullLog || hasEnd
 }
 
-// isRecorded reports whether the current line is an event that makes that promise. Without the header, only an action or a snapshot does.
-func (d *decoder) isRecorded() bool {
-	l := d.l
-	return l.hasWholeState() && !d.c.Epochs && (d.isLabelled() || d.c.WholeRun && (l.namesAction() || l.event.Step == names.Snapshot))
-}
+// isRecorded reports whether the current line is an event that makes that promise.
+func (d *decoder) isRecorded() bool { return !d.c.Epochs && d.isLabelled() }
 
 // takeStateBefore takes the state c that a server has left by the step on its line. Other programs may pick each value at another time.
 func (d *decoder) takeStateBefore(c spec.State) {
@@ -46,7 +43,6 @@ func (d *decoder) showsNewGrant(c spec.State) bool {
 type recordedState struct {
 	applied      uint64 // since its last restart
 	term, commit uint64
-	unwonTerm    uint64 // see [decoder.testLeadership]
 	leads        bool
 	hasLabel     bool   // and not the name of an action
 	openLabel    string // that label, if it may be a restart
@@ -121,7 +117,8 @@ func (d *decoder) followRecordedState() {
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
-	s.recorded.unwonTerm = d.testLeadership(was)
+	d.followStepDown(was)
+	d.followStart()
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
 	if d.showsSnapshot() {
@@ -130,24 +127,6 @@ func (d *decoder) followRecordedState() {
 	if l.has(names.Applied) && !restarts {
 		d.followApplied(was.applied)
 	}
-}
-
-// testLeadership doubts a line that shows a leader in a term which no step has let it win, and returns that term. The line may stand in
-// the middle of a step down, if the next one shows a follower there, or its Timeout.
-func (d *decoder) testLeadership(was recordedState) uint64 {
-	l, s := d.l, d.s
-	term := l.recordedTerm()
-	isRoleDropped := d.isLabelled() && (l.event.Step == names.Persist || l.stepsDown() && !d.isAction())
-	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
-	switch {
-	case l.event.Step.Topic() == names.OfProcess: // a crash ends any role
-	case l.role == spec.Leader && term > s.led && cannotHaveWon && isRoleDropped:
-		d.raise(d.ownAction("step down"), fmt.Sprintf("%s shows itself as Leader of term %d, which it has not won", d.c.NameOf(s.id), term))
-		return term
-	case was.unwonTerm != 0 && (term == was.unwonTerm && l.role == spec.Follower || l.event.Step == names.Timeout && l.role != spec.Leader):
-		conventions.Settle(&d.c.Recording, d.ownAction("step down"))
-	}
-	return 0
 }
 
 // followRecordedVote adds that a new vote is on disk.

@@ -14,8 +14,7 @@ import (
 // stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
 // A simulation may write only this line for a restart, with the whole state after it.
 func (d *decoder) stops(c spec.State) {
-	hasLostState := d.s.role > spec.Follower || c.CommitIndex < d.s.commit
-	if d.showsProcessState() && c.Role == spec.Follower && hasLostState && d.keepsStoredState(c) {
+	if d.isLabelled() && c.Role == spec.Follower && d.s.hasLostState(c) && d.keepsStoredState(c) {
 		d.restart(c)
 		return
 	}
@@ -28,6 +27,11 @@ func (d *decoder) stops(c spec.State) {
 	}
 	d.step(spec.Stop, c)
 	d.s.hasStopped = true
+}
+
+// hasLostState reports whether the state c of a follower lacks the role or the commit index that s had.
+func (s *server) hasLostState(c spec.State) bool {
+	return s.role > spec.Follower || c.CommitIndex < s.commit
 }
 
 // starts reads a line that may say that its server has started.

@@ -305,7 +305,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 func (d *decoder) observe(c spec.State) {
 	l, s := d.l, d.s
 	if l.title == "" {
-		d.c.OfStates = true
+		d.c.OfStates = d.c.OfStates || !d.recordsActions
 		d.observeState(c)
 		return
 	}

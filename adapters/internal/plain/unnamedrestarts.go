@@ -12,20 +12,18 @@ import (
 
 // This file reads a restart that no event names. A marker or a Crash may announce it, or a label may hide it.
 
-// showsProcessState reports whether the current line has a whole state that can show a restart. Flags allow that as the header does.
-func (d *decoder) showsProcessState() bool {
-	return d.isLabelled() || d.c.WholeRun && !d.c.Epochs && d.l.title != "" && d.l.hasWholeState()
-}
-
 // addPendingRestart adds a restart that has had no line with a state. A marker or a label has announced it, or the server has stopped,
 // and now shows the whole state of a follower.
 func (d *decoder) addPendingRestart() {
 	l, s := d.l, d.s
 	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
-	if hasStopped && !isOfProcess && d.showsProcessState() { // in another role, it has only been paused
-		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout
+	d.c.hasMarkers = d.c.hasMarkers || s.restartsNext
+	if hasStopped && !isOfProcess && d.isLabelled() { // in another role, it has only been paused
+		hasLostCommit := l.role == spec.Candidate && d.position(names.Commit) < s.commit
+		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
 	}
 	if d.isRecorded() {
+		d.testResetCommit()
 		d.followVolatileState()
 	}
 	switch {
@@ -33,7 +31,7 @@ func (d *decoder) addPendingRestart() {
 	case hasStopped && d.hasMereLabel() && l.highestEnd() > s.end: // it has taken entries since
 		setLastIndex(&d.add(spec.Restart).After, s.end)
 		s.restart(d.guesses)
-	case !d.hasMereLabel():
+	case !d.hasMereLabel(), hasStopped && l.role == spec.Candidate:
 		d.add(spec.Restart)
 		s.restart(d.guesses)
 	}

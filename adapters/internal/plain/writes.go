@@ -40,6 +40,27 @@ func (w *writes) accept(m, request spec.Message, end uint64) {
 	w.end, w.hasSnapshot = end, false
 }
 
+// noteSent takes a request of a leader. One that hides where its entries end may have all of them.
+func (s *server) noteSent(m spec.Message) {
+	const placed = spec.MsgLogIndex | spec.MsgEntries
+	switch {
+	case m.Type != spec.AppendEntriesRequest:
+	case m.Has&placed != placed:
+		s.sentEnd = spec.Any
+	case m.Entries > 0:
+		s.sentEnd = max(s.sentEnd, m.LogIndex+m.Entries)
+	}
+}
+
+// entryAt returns an entry of the whole log that s has shown last, and whether that lists it.
+func (s *server) entryAt(index uint64) (spec.Entry, bool) {
+	i, isListed := slices.BinarySearchFunc(s.log, index, func(e spec.Entry, index uint64) int { return cmp.Compare(e.Index, index) })
+	if !isListed {
+		return spec.Entry{}, false
+	}
+	return s.log[i], true
+}
+
 // lacks reports whether the log in c cannot have an entry.
 func lacks(c spec.State, e spec.Entry) bool {
 	termsDiffer := c.LastTerm != 0 && e.Term != 0 && c.LastTerm != e.Term
@@ -53,8 +74,8 @@ func (d *decoder) misses(c spec.State, e spec.Entry) bool {
 		return true
 	}
 	if d.l.has(names.Log) {
-		i, isListed := slices.BinarySearchFunc(s.log, e, func(a, b spec.Entry) int { return cmp.Compare(a.Index, b.Index) })
-		return isListed && lacks(spec.State{LastIndex: e.Index, LastTerm: s.log[i].Term}, e)
+		own, isListed := s.entryAt(e.Index)
+		return isListed && lacks(spec.State{LastIndex: e.Index, LastTerm: own.Term}, e)
 	}
 	outrunsLeader := d.c.WholeRun && d.c.isReadFromStart && s.writes.term == e.Term && c.LastIndex > s.writes.reach // who has not sent so many
 	hasOnlyOlderEntries := (d.isNewTerm(e.Term) || outrunsLeader) && s.writes.unansweredIn < e.Term && s.led != 0 && s.led < e.Term
