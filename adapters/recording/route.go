@@ -73,15 +73,15 @@ func (r *reader) noteRecording(l *line, text []byte) {
 	case l.shape == ofHeader: // only the reader of states allows for equal times
 		r.keepsStates = gjson.GetBytes(text, "conventions.inOrder").Bool()
 	case l.shape != ofState:
-		r.keepsStates = l.isOnlyOfCalls(text)
-	case l.hasKeysOfRecording(), l.hasUnnamedStep():
+		r.keepsStates, r.hasMarker = l.isOnlyOfCalls(text), r.hasMarker || l.shape == ofCall
+	case l.hasKeysOfRecording(), l.hasUnnamedStep(), r.hasMarker && l.documented.has(keyTerm):
 		r.keepsStates = true
 	case l.role == spec.Candidate && !r.hasCandidate: // later ones may have any label, such as "Tick"
 		r.hasCandidate, r.keepsStates = true, !slices.ContainsFunc(l.labels[:], namesStep)
 	}
 }
 
-// isOnlyOfCalls reports whether a line is an RPC, or what a test adds to those. {"restart":"a"} fits events too.
+// isOnlyOfCalls reports whether a line is an RPC, or what a test adds to those. {"restart":"a"} fits events too, so it counts only beside "term".
 func (l *line) isOnlyOfCalls(text []byte) bool {
 	return l.shape == ofCall && valueOf(text, "restart") == ""
 }

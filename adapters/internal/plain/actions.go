@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -26,6 +27,11 @@ var roleActions = map[names.Step]struct {
 func (l *line) namesAction() bool {
 	isDocumented := l.event.Certainty == names.Stated || l.event.Resigns
 	return isDocumented && !l.isMapped && l.title[0] <= 'Z'
+}
+
+// hasKeysOfAction reports whether the event and the term have the manual's keys, whatever that event is.
+func (l *line) hasKeysOfAction() bool {
+	return slices.Contains(l.titlePaths, "action") && l.paths[names.OwnTerm] == "currentTerm"
 }
 
 // showsMessage reports whether the line has the peer and the term of a message, beside the term of its server.

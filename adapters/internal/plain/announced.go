@@ -25,6 +25,9 @@ func (d *decoder) beginElections() {
 	if l.event.Step == names.BecomePreCandidate { // its term may be the one that it asks about
 		return
 	}
+	if l.event.Step == names.Persist && own.timeouts.mayHaveBegun { // the line of its next Timeout may follow
+		return
+	}
 	if l.event.Step != names.Timeout && !slices.ContainsFunc(d.c.servers, (*server).awaitsCampaign) {
 		return
 	}

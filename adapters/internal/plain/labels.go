@@ -43,16 +43,15 @@ func (d *decoder) observeLabelled(c spec.State) {
 	switch step := d.l.event.Step; {
 	case step == names.Persist && c.CurrentTerm > d.s.term && c.Role == d.s.role: // the role and the vote may change next
 		d.observe(c)
-	case d.isEnteringTerm(c):
-		d.awaitStepDown()
 	case (step == names.Restart || step == names.Recover && d.s.hasLostState(c)) && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
-	case step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c) && d.copiesLeader(c):
-		d.awaitHandler(c)
 	default:
 		if step == names.Unknown && d.takesEntriesUnasked(c) { // the label may name a request
 			d.hidesRequests()
 			d.testSentEntries(c)
+		}
+		if c.Role == spec.Follower && d.showsSnapshot() && d.position(names.SnapshotIndex) > d.s.commit { // it is a leader's
+			d.hidesRequests()
 		}
 		d.observeState(c)
 		d.testLeadersEntries()
@@ -66,14 +65,14 @@ func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	if c.Role != spec.Follower || leader == nil {
 		return false
 	}
-	if leader.end <= d.s.end { // that saves parsing most logs
+	if d.keepsLog() { // that saves parsing most logs
 		return false
 	}
 	end, brought := d.l.highestEnd(), d.s.request.LogIndex+d.s.request.Entries
 	if d.s.writes.term == c.CurrentTerm { // it has answered that request
 		brought = max(brought, d.s.writes.reach)
 	}
-	return end > max(d.s.end, brought) && end <= leader.end
+	return end > brought && end <= leader.end && (end > d.s.end || d.s.conflictsAt(end, leader))
 }
 
 // testSentEntries doubts such entries if the leader's requests have lines, and none has carried them.
@@ -100,6 +99,9 @@ func (d *decoder) followLabel(c spec.State) {
 	l, sure := d.l, d.guesses
 	if l.event.Step == names.Unknown && l.has(names.Index) && d.position(names.Index) <= c.CommitIndex { // it may apply that entry
 		d.testCommand()
+	}
+	if l.has(names.Entries) && c.Role == spec.Leader { // it may send them
+		d.s.sentEnd = spec.Any
 	}
 	switch step := l.event.Step; {
 	case d.c.elected && l.mayChangeVoters():

@@ -10,63 +10,176 @@ import (
 )
 
 // Between its actions, a program may print its whole state from the middle of a step, such as a leader that has taken a higher term and not yet
-// stepped down. Raft has no such state. This file keeps it from the machine, and prevents a pass until a line has ended that step.
+// stepped down. Raft has no such state. This file keeps it from the machine, and prevents a pass unless the server's next line ends that step.
+
+// unfinished is the step in whose middle the last line of a server may stand.
+type unfinished struct {
+	kind      midStep
+	term, end uint64 // on that line
+	isFinal   bool   // an earlier one has never ended, so the doubt stays
+}
+
+type midStep uint8
+
+const (
+	noMidStep    midStep = iota
+	entering             // it has a new term, and its old role or vote
+	storing              // likewise for a leader, on the line of the write
+	steppingDown         // likewise, on the line of the step down itself
+	writing              // it has changed its log, and the line of the request is yet to come
+	loading              // it is a new process, and the line of its Restart is yet to come
+)
 
 // stepsWithinOthers are those whose labels may stand there. A tick or a timer begins a step of its own.
 var stepsWithinOthers = []names.Step{names.Unknown, names.UpdateTerm, names.BecomeFollower, names.Persist}
 
-// isEnteringTerm reports whether the state c differs from the last one only by another server's term, and keeps a role or a vote that must end there.
-func (d *decoder) isEnteringTerm(c spec.State) bool {
-	s := d.s
-	hearsOfTerm := d.c.Counted && c.CurrentTerm > s.term && c.CurrentTerm <= d.shared().highestTerm
-	isUnchanged := c.CommitIndex == s.commit && d.l.text(names.Log) == s.logText && (c.VotedFor == s.vote || c.VotedFor == spec.Nil)
-	switch {
-	case !hearsOfTerm, !isUnchanged, !slices.Contains(stepsWithinOthers, d.l.event.Step):
-		return false
-	case c.Role == spec.Follower: // it may as well vote for the same candidate again
-		return c.VotedFor != spec.Nil && d.knowsOrder() && !d.c.logsEarly && d.c.serverOf(c.VotedFor).stood < c.CurrentTerm
-	case c.Role == spec.Candidate: // a further election would have the line of its action
-		return s.role == c.Role && s.stoodBy == spec.Timeout.String() && !d.c.logsEarly
-	}
-	return s.role == c.Role
-}
-
-// awaitStepDown doubts the current line until one shows its server as a follower of that term.
-func (d *decoder) awaitStepDown() {
-	s, term := d.s, d.l.recordedTerm()
-	why := fmt.Sprintf("%s has entered term %d with the role or the vote of an earlier term", d.c.NameOf(s.id), term)
-	if d.l.role == spec.Leader {
-		why = fmt.Sprintf("%s shows itself as Leader of term %d, which it has not won", d.c.NameOf(s.id), term)
-	}
-	d.raise(d.ownAction("step down"), why)
-	s.entering, d.isMidStep = term, true
-}
-
-// followStepDown doubts a leader whose role has not reached the machine, and looks for the line that ends a step down.
-func (d *decoder) followStepDown(was recordedState) {
+// withholdsState reports whether the current line may stand in the middle of a step, and then awaits the end of that.
+func (d *decoder) withholdsState() bool {
 	l, s := d.l, d.s
+	if !d.hasMereLabel() || s.restartsNext { // a marker promises the loaded state
+		return false
+	}
+	d.takeNextTerm()
+	switch c := d.localState(); {
+	case d.isLoading(c):
+		d.await(loading, "has lost its term or its commit index, and no Restart follows")
+	case s.hasStopped, !slices.Contains(stepsWithinOthers, l.event.Step), l.has(names.Applied) && d.position(names.Applied) < s.recorded.applied:
+		return false
+	case d.isWriting(c):
+		d.await(writing, "stores entries that no request has brought it")
+	case d.isEntering(c):
+		mayKeepRole := s.unfinished.kind != noMidStep && c.Role == spec.Leader // the two lines may be two steps
+		s.unfinished.isFinal = s.unfinished.isFinal || mayKeepRole
+		d.awaitRole(entering)
+	case d.mayPrecedeTimeout(c):
+		d.entersTerm(c.CurrentTerm) // a whole step leads there too, so nothing is doubted
+	default:
+		return false
+	}
+	return true
+}
+
+func (d *decoder) await(kind midStep, why string) {
+	u := &d.s.unfinished
+	isOtherStep := u.kind != noMidStep && u.kind != loading && u.term != d.l.recordedTerm()
+	u.isFinal = u.isFinal || isOtherStep
+	u.kind, u.term, u.end = kind, d.l.recordedTerm(), d.l.highestEnd()
+	d.raise(d.ownAction("unfinished step"), d.c.NameOf(d.s.id)+" "+why)
+}
+
+func (d *decoder) awaitRole(kind midStep) {
+	why := "has entered term %d, and no line ends that step"
+	if d.l.role == spec.Leader {
+		why = "shows itself as Leader of term %d, which it has not won"
+	}
+	d.await(kind, fmt.Sprintf(why, d.l.recordedTerm()))
+}
+
+// followUnfinished takes a line that has reached the machine. was is what the one before it has shown.
+func (d *decoder) followUnfinished(was recordedState) {
+	l, s, u := d.l, d.s, &d.s.unfinished
 	term := l.recordedTerm()
-	isRoleDropped := d.isLabelled() && (l.event.Step == names.Persist || l.stepsDown() && !d.isAction())
 	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
-	switch {
-	case d.isMidStep:
-	case l.role == spec.Leader && term > s.led && cannotHaveWon && isRoleDropped:
-		d.awaitStepDown()
-	case s.entering != 0:
-		mayHideRole := l.event.Step.Topic() == names.OfProcess && !was.isPersist // a crash also ends a role that the step has kept
-		if l.role != spec.Leader && !mayHideRole && (term == s.entering || l.event.Step == names.Timeout) {
-			conventions.Settle(&d.c.Recording, d.ownAction("step down"))
-		}
-		s.entering = 0
+	switch isUnelected := l.role == spec.Leader && term > s.led && cannotHaveWon; {
+	case isUnelected && l.event.Step == names.Persist:
+		d.awaitRole(storing)
+	case isUnelected && l.stepsDown() && !d.isAction():
+		d.awaitRole(steppingDown)
+	case u.kind == noMidStep:
+	case u.isFinal, l.role == spec.Leader && u.kind != entering, !d.endsStep(was):
+		*u = unfinished{isFinal: true}
+	default:
+		*u = unfinished{}
+		conventions.Settle(&d.c.Recording, d.ownAction("unfinished step"))
 	}
 }
 
-// awaitHandler reads the state c of a write that may precede the line of its handler. That line must show the log and the commit index.
-func (d *decoder) awaitHandler(c spec.State) {
-	d.l.setText(names.Log, "")
-	d.excuse(&c, logEnd|spec.HasCommit)
-	d.step(spec.Observe, c)
-	d.raise(d.ownAction("handler"), fmt.Sprintf("%s stores entries that no request has brought it", d.c.NameOf(d.s.id)))
+// endsStep reports whether the current line shows the result of the unfinished step.
+func (d *decoder) endsStep(was recordedState) bool {
+	s, u, step := d.s, d.s.unfinished, d.l.event.Step
+	keepsTerm := d.l.recordedTerm() == u.term
+	switch u.kind {
+	case storing:
+		return step == names.Timeout || keepsTerm
+	case steppingDown: // a crash also ends a role that the step has kept
+		return step == names.Timeout || keepsTerm && step.Topic() != names.OfProcess
+	case writing:
+		return keepsTerm && s.end >= u.end && (s.end != was.end || s.endTerm != was.endTerm)
+	case loading:
+		return step.Topic() == names.OfProcess
+	}
+	return keepsTerm
+}
+
+// changesOnlyTerm reports whether the state c has a higher term than the last one, and no other new value than a role.
+func (d *decoder) changesOnlyTerm(c spec.State) bool {
+	s := d.s
+	return c.CurrentTerm > s.term && c.CommitIndex == s.commit && d.keepsLog() && (c.VotedFor == s.vote || c.VotedFor == spec.Nil)
+}
+
+// mayTimeOut reports whether the line of a Timeout into the term of c may follow.
+func (d *decoder) mayTimeOut(c spec.State) bool {
+	namesTimeouts := !d.shared().campaigns || d.uses[spec.Timeout.String()] != nil
+	return c.CurrentTerm == d.s.term+1 && namesTimeouts && !d.c.logsEarly
+}
+
+// isEntering reports whether the state c differs from the last one only by its term, and no whole step leads to it.
+func (d *decoder) isEntering(c spec.State) bool {
+	s := d.s
+	if !d.c.Counted || !d.changesOnlyTerm(c) || d.l.event.Step == names.Persist { // see [decoder.observeLabelled]
+		return false
+	}
+	hearsOfTerm := c.CurrentTerm <= d.shared().highestTerm
+	switch {
+	case c.Role == spec.Leader:
+		return s.role == c.Role && hearsOfTerm
+	case d.c.logsEarly, !d.knowsOrder():
+		return false
+	case c.Role == spec.Candidate:
+		return s.role == c.Role && s.stoodBy == spec.Timeout.String() && (hearsOfTerm || d.mayTimeOut(c))
+	case !hearsOfTerm:
+		return d.mayTimeOut(c)
+	}
+	mayVoteAgain := d.c.serverOf(c.VotedFor).stood >= c.CurrentTerm && !d.c.hasSent(spec.RequestVoteResponse) // no vote has had an action
+	return c.VotedFor != spec.Nil && !mayVoteAgain
+}
+
+// mayPrecedeTimeout reports whether a follower without a vote may have raised its term itself, although another server has that term already.
+func (d *decoder) mayPrecedeTimeout(c spec.State) bool {
+	isIdle := c.Role == spec.Follower && d.s.vote == spec.Nil && d.s.unfinished.kind == noMidStep
+	return d.c.WholeRun && isIdle && c.CurrentTerm <= d.shared().highestTerm && d.changesOnlyTerm(c) && d.mayTimeOut(c)
+}
+
+// keepsLog reports whether the current line has the log of its server's last one.
+func (d *decoder) keepsLog() bool {
+	if d.s.logText == "" || !d.l.has(names.Log) {
+		return d.l.highestEnd() == d.s.end
+	}
+	return d.l.text(names.Log) == d.s.logText
+}
+
+// isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
+func (d *decoder) isWriting(c spec.State) bool {
+	s := d.s
+	keepsVote := c.CurrentTerm == s.term && c.VotedFor == s.vote || c.CurrentTerm > s.term && c.VotedFor == spec.Nil
+	if c.Role != spec.Follower || !keepsVote || d.keepsLog() || d.leaderOf(c.CurrentTerm) == nil {
+		return false
+	}
+	isStored := d.l.event.Step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c)
+	return (isStored || d.dropsConflict(c)) && d.copiesLeader(c)
+}
+
+// dropsConflict reports whether the log on a line is the last one, cut off before an uncommitted entry that its leader lacks.
+func (d *decoder) dropsConflict(c spec.State) bool {
+	s, end := d.s, d.l.highestEnd()
+	return end >= s.commit && s.conflictsAt(end+1, d.leaderOf(c.CurrentTerm)) && !s.conflictsAt(end, d.leaderOf(c.CurrentTerm))
+}
+
+// conflictsAt reports whether the logs of two servers list different terms at an index.
+func (s *server) conflictsAt(index uint64, other *server) bool {
+	own, isListed := s.entryAt(index)
+	others, isListedToo := other.entryAt(index)
+	return isListed && isListedToo && own.Term != others.Term
 }
 
 // copiesLeader reports whether a request of the known leader can have given the log and the commit index on a line with the state c.
@@ -83,45 +196,20 @@ func (d *decoder) copiesLeader(c spec.State) bool {
 	return fitsCommit && c.LastTerm <= leader.endTerm && !slices.ContainsFunc(log, differs)
 }
 
-// namesRestarts reports whether each restart has a marker or a line of that action, with the state that its server has loaded.
-func (d *decoder) namesRestarts() bool {
-	return d.c.Counted && !d.c.logsEarly && (d.c.hasMarkers || d.uses[spec.Restart.String()] != nil)
-}
-
-// isUnloaded reports whether the current line may show a new process that has not read its disk yet. A marker rules that out.
-func (d *decoder) isUnloaded() bool {
-	l := d.l
-	isEmpty := l.role == spec.Follower && l.recordedTerm() == 0 && l.highestEnd() == 0
-	return isEmpty && d.s.term > 0 && d.hasMereLabel() && d.namesRestarts() && !d.s.restartsNext
-}
-
-// testResetCommit looks for a follower that has no commit index any more, under a label that suggests no restart.
-func (d *decoder) testResetCommit() {
+// isLoading reports whether the state c may be that of a new process which is still reading its disk.
+func (d *decoder) isLoading(c spec.State) bool {
 	l, s := d.l, d.s
-	isAnnounced := s.restartsNext || l.event.Step.Topic() == names.OfProcess
-	if s.commit > 0 && !isAnnounced && d.position(names.Commit) == 0 && d.hasMereLabel() && d.namesRestarts() {
-		d.awaitRestart()
+	if c.Role != spec.Follower || c.CurrentTerm > s.term || c.CommitIndex > l.number[names.SnapshotIndex] {
+		return false
 	}
-}
-
-// awaitRestart doubts a state that only a new process can have, until the line of its Restart.
-func (d *decoder) awaitRestart() {
-	d.raise(d.ownAction("start"), d.lacksRestart())
-	d.s.isStarting = true
-}
-
-// followStart settles that doubt. Any other action makes it final, since a later Restart is that of another process.
-func (d *decoder) followStart() {
-	if !d.s.isStarting || d.hasMereLabel() {
-		return
+	namesRestarts := !d.c.logsEarly && (d.c.hasMarkers || d.uses[spec.Restart.String()] != nil)
+	switch isEmpty := c.CurrentTerm == 0 && s.term > 0 && l.highestEnd() == 0; {
+	case isEmpty:
+		return namesRestarts || l.event.Step == names.Unknown
+	case l.event.Step.Topic() == names.OfProcess:
+		return false
+	case s.unfinished.kind == loading:
+		return slices.Contains(stepsWithinOthers, l.event.Step)
 	}
-	if d.s.isStarting = false; d.l.event.Step == names.Restart {
-		conventions.Settle(&d.c.Recording, d.ownAction("start"))
-	} else {
-		d.raise("no restart", d.lacksRestart())
-	}
-}
-
-func (d *decoder) lacksRestart() string {
-	return fmt.Sprintf("%s has lost its term or its commit index without a Restart, although other restarts have that line", d.c.NameOf(d.s.id))
+	return d.c.Counted && namesRestarts && !s.hasStopped && c.CommitIndex < s.commit
 }

@@ -67,7 +67,8 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		s.timeouts.unsureTerm = 0
 	}
 	mayShowOldTerm := d.l.event.Step == names.Timeout && a.Kind == spec.Observe && !d.l.namesAction() // the role may change first
-	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 && !mayShowOldTerm {
+	mayStepDown := d.l.event.Step == names.Unknown && a.Guesses != nil                                // see [decoder.observeRole]
+	if c.Role >= spec.Candidate && a.Flags&spec.Tentative == 0 && !mayShowOldTerm && !mayStepDown {
 		d.noteCampaign(s, c.CurrentTerm)
 	}
 	switch {

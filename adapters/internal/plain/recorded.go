@@ -45,12 +45,12 @@ type recordedState struct {
 	term, commit uint64
 	leads        bool
 	hasLabel     bool   // and not the name of an action
+	isOnlyState  bool   // see [decoder.hasMereLabel]
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
-	isPersist    bool
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
-	end          uint64     // of its log
+	end, endTerm uint64     // of its log
 	hasRequest   bool       // of a leader, whose entries it may have written since
 	held         uint64     // the highest index that it has both acknowledged in that term and shown in its log
 }
@@ -106,19 +106,15 @@ func (d *decoder) followRecordedState() {
 		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
 	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
-	s.recorded.hasLabel, s.recorded.isPersist = !l.namesAction(), l.event.Step == names.Persist
+	s.recorded.hasLabel, s.recorded.isOnlyState, s.recorded.endTerm = !l.namesAction(), d.hasMereLabel(), s.endTerm
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
-	if s.recorded.hasRequest && s.end > was.end && was.isPersist { // see [decoder.awaitHandler]
-		conventions.Settle(&d.c.Recording, d.ownAction("handler"))
-	}
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
-	d.followStepDown(was)
-	d.followStart()
+	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
 	if d.showsSnapshot() {

@@ -58,12 +58,12 @@ func (s *server) mayCampaignIn(term uint64) bool {
 	return term > s.term || term == s.term && hasOnlyEntered
 }
 
-// takeNextTerm adds the change of the term that was put off, once the server acts as a follower, or states a lower one.
+// takeNextTerm adds the change of the term that was put off, once the server acts as a follower, or states a lower one. In a whole state, any other counts.
 func (d *decoder) takeNextTerm() {
 	l, s := d.l, d.s
 	follows := (l.event.Step.Topic() == names.OfLog || l.event.Step == names.AppendEntries) && !l.hasTerm()
 	falls := l.isStated() && l.has(names.OwnTerm) && l.number[l.first(names.NewTerm, names.OwnTerm)] < s.nextTerm
-	if s.nextTerm > s.term && (follows || falls) {
+	if s.nextTerm > s.term && (follows || falls || d.isRecorded() && l.recordedTerm() != s.nextTerm) {
 		d.step(spec.BecomeFollower, inTerm(s.nextTerm))
 	}
 }

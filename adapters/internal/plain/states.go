@@ -306,6 +306,9 @@ func (d *decoder) observe(c spec.State) {
 	l, s := d.l, d.s
 	if l.title == "" {
 		d.c.OfStates = d.c.OfStates || !d.recordsActions
+		if d.recordsActions && d.takesEntriesUnasked(c) { // as under an unknown label
+			d.hidesRequests()
+		}
 		d.observeState(c)
 		return
 	}

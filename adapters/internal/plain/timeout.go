@@ -39,6 +39,7 @@ type timeouts struct {
 func (d *decoder) timeout(c spec.State) {
 	d.confirmHabit(d.use)
 	if d.isLateTimeout(c) {
+		d.use.announces = spec.Fails
 		d.step(spec.Observe, c)
 		d.noteElection()
 		d.s.timedOut = d.c.hasPreVotes && !d.c.marksPreVotes // it may as well begin the next pre-vote
@@ -53,12 +54,13 @@ func (d *decoder) timeout(c spec.State) {
 	}
 }
 
-// isLateTimeout reports whether a line with the state c is that of an election which its server's request has already begun.
+// isLateTimeout reports whether a line with the state c is that of an election which its server's request or state has already shown.
 func (d *decoder) isLateTimeout(c spec.State) bool {
 	s := d.s
 	lacksLine := s.role == spec.Candidate && s.timeouts.began < s.term && d.c.isReadFromStart
 	fitsElection := c.CurrentTerm == s.term && cmp.Or(c.Role, s.role) == s.role
-	return lacksLine && fitsElection && d.use.surelyRaisesTerm() && d.timeoutNames() == 1
+	followsLabel := s.recorded.isOnlyState && d.isAction() && d.use.announces != spec.Holds && !s.hasAskedIn(s.term) // it has shown the middle of this step
+	return lacksLine && fitsElection && (followsLabel || d.use.surelyRaisesTerm() && d.timeoutNames() == 1)
 }
 
 func (d *decoder) compareTimeout(c spec.State) timeoutLine {

@@ -1,0 +1,98 @@
+package plain
+
+import (
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file reads the lines about a snapshot, which is either the server's own or a leader's.
+
+// compacts notes a snapshot. From then on, a length is no index, and a state machine may skip entries.
+func (d *decoder) compacts() {
+	d.learn(conventions.Compaction, true)
+	d.learn(conventions.AppliesEveryEntry, false)
+	if d.compactsOwnEntries() {
+		return
+	}
+	d.hidesRequests()
+	d.s.writes.hasSnapshot = true
+	if d.s.role != spec.Leader && d.c.WholeRun {
+		d.takesEntries(spec.State{}, nil)
+	}
+}
+
+// compactsOwnEntries reports whether the action Snapshot covers only what its server has applied, and so has brought it no entries.
+func (d *decoder) compactsOwnEntries() bool {
+	l := d.l
+	return d.isAction() && l.event.Step == names.Snapshot && l.has(names.Index) && d.position(names.Index) <= d.s.lastApply
+}
+
+// takesSnapshot reads a server's own snapshot, which must end with a committed entry.
+func (d *decoder) takesSnapshot(c spec.State) {
+	l := d.l
+	if l.isState() && l.number[l.first(names.SnapshotIndex, names.Index)] == 0 && !d.showsSnapshot() { // a snapshot of the variables
+		d.observe(c)
+		return
+	}
+	d.compacts()
+	index := l.first(names.SnapshotIndex, names.Index)
+	if d.loadsSnapshot(c, index) {
+		return
+	}
+	if d.isRecorded() {
+		d.step(spec.Observe, c)
+	}
+	mayBeOfVariables := l.isState() && l.event.OfSpec
+	isDocumented := l.isStated() || l.title == spec.TakeSnapshot.String() && d.isRecorded() // another event may name the first entry that it keeps
+	if showsEnd := index == names.SnapshotIndex && !mayBeOfVariables || index == names.Index && isDocumented; !showsEnd {
+		return
+	}
+	last := spec.Entry{Index: d.position(index), Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
+	if d.isRecorded() && !d.holds(conventions.Applies) {
+		d.addRecordedSnapshot(last)
+		return
+	}
+	a := d.add(spec.TakeSnapshot)
+	a.Index, a.Term = last.Index, last.Term
+}
+
+// loadsSnapshot reads the action Snapshot, which takes or loads one, as the load of a leader's, and reports whether it did. It does if
+// the server in the state c cannot have taken that snapshot, and an earlier line has shown it. k has its index.
+func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
+	l, s := d.l, d.s
+	if k == names.NoKey || !d.isAction() {
+		return false
+	}
+	index, term := d.position(k), max(c.CurrentTerm, s.term)
+	about := subject{kind: snapshotAt, index: index}
+	_, exists := d.recall(about)
+	d.show(about, 0)
+	leader := d.leaderOf(term)
+	isAhead := index > s.lastApply && (index > s.commit || d.holds(conventions.Applies))
+	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
+	if !exists || leader == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
+		return false
+	}
+	d.add(spec.Receive).Message = spec.Message{
+		Type: spec.InstallSnapshotRequest, Has: spec.MsgTerm | spec.MsgLogIndex, From: leader.id, To: s.id, Term: term, LogIndex: index,
+	}
+	a := d.step(spec.InstallSnapshot, c)
+	a.Index, a.Term = index, l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
+	return true
+}
+
+// passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
+func (d *decoder) passesSnapshot() {
+	l := d.l
+	d.compacts()
+	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
+	c := d.state()
+	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
+	if isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term {
+		c = d.localState()
+	}
+	if c.Has != 0 {
+		d.step(spec.Observe, c)
+	}
+}
