@@ -162,7 +162,8 @@ func (d *decoder) hasLeftRole(c spec.State) bool {
 	case spec.Candidate: // it steps down before it accepts or writes anything
 		hasFollowed := c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes // and has begun no pre-vote since
 		showsWrite := d.use.followsWrite() && c.LastIndex > s.end && (d.c.WholeRun || s.writes.endShownIn != 0)
-		return d.l.event.IsMessage() && (hasFollowed || showsWrite)
+		showsGrant := d.isRecorded() && !d.c.logsEarly && c.CurrentTerm > s.term && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id
+		return d.l.event.IsMessage() && (hasFollowed || showsWrite || showsGrant)
 	}
 	return false
 }

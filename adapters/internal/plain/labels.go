@@ -41,7 +41,7 @@ func (d *decoder) hasMereLabel() bool {
 // observeLabelled reads the state c beside such a label, and still allows for what the label suggests.
 func (d *decoder) observeLabelled(c spec.State) {
 	switch step := d.l.event.Step; {
-	case step == names.Persist && c.CurrentTerm > d.s.term && c.Role == d.s.role: // the role and the vote may change next
+	case step == names.Persist && c.CurrentTerm > d.s.term && (c.Role == d.s.role || d.precedesFirstTimeout(c)): // the role and the vote may change next
 		d.observe(c)
 	case (step == names.Restart || step == names.Recover && d.s.hasLostState(c)) && c.Role == spec.Follower && d.keepsStoredState(c):
 		d.restart(c)
@@ -50,13 +50,18 @@ func (d *decoder) observeLabelled(c spec.State) {
 			d.hidesRequests()
 			d.testSentEntries(c)
 		}
-		if c.Role == spec.Follower && d.showsSnapshot() && d.position(names.SnapshotIndex) > d.s.commit { // it is a leader's
+		if c.Role == spec.Follower && d.showsLeadersSnapshot() {
 			d.hidesRequests()
 		}
 		d.observeState(c)
 		d.testLeadersEntries()
 		d.followLabel(c)
 	}
+}
+
+// precedesFirstTimeout reports whether c may be the first state of a whole run with only its term raised.
+func (d *decoder) precedesFirstTimeout(c spec.State) bool {
+	return d.c.WholeRun && !d.s.hasTerm && c.Role == spec.Follower && d.changesOnlyTerm(c) && d.mayTimeOut(c)
 }
 
 // takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.

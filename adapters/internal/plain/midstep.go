@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -15,8 +16,9 @@ import (
 // unfinished is the step in whose middle the last line of a server may stand.
 type unfinished struct {
 	kind      midStep
-	term, end uint64 // on that line
-	isFinal   bool   // an earlier one has never ended, so the doubt stays
+	term, end uint64  // on that line
+	vote      spec.ID // likewise
+	isFinal   bool    // an earlier one has never ended, so the doubt stays
 }
 
 type midStep uint8
@@ -42,6 +44,7 @@ func (d *decoder) withholdsState() bool {
 	d.takeNextTerm()
 	switch c := d.localState(); {
 	case d.isLoading(c):
+		s.unfinished.isFinal = s.unfinished.isFinal || !l.mayStandInStart()
 		d.await(loading, "has lost its term or its commit index, and no Restart follows")
 	case s.hasStopped, !slices.Contains(stepsWithinOthers, l.event.Step), l.has(names.Applied) && d.position(names.Applied) < s.recorded.applied:
 		return false
@@ -63,7 +66,7 @@ func (d *decoder) await(kind midStep, why string) {
 	u := &d.s.unfinished
 	isOtherStep := u.kind != noMidStep && u.kind != loading && u.term != d.l.recordedTerm()
 	u.isFinal = u.isFinal || isOtherStep
-	u.kind, u.term, u.end = kind, d.l.recordedTerm(), d.l.highestEnd()
+	u.kind, u.term, u.end, u.vote = kind, d.l.recordedTerm(), d.l.highestEnd(), d.recordedVote().VotedFor
 	d.raise(d.ownAction("unfinished step"), d.c.NameOf(d.s.id)+" "+why)
 }
 
@@ -108,7 +111,8 @@ func (d *decoder) endsStep(was recordedState) bool {
 	case loading:
 		return step.Topic() == names.OfProcess
 	}
-	return keepsTerm
+	mayVoteTwice := u.vote != spec.Nil && u.vote != s.id && d.c.serverOf(u.vote).stood == u.term && cmp.Or(s.vote, u.vote) != u.vote
+	return keepsTerm && !mayVoteTwice && step.Topic() != names.OfProcess
 }
 
 // changesOnlyTerm reports whether the state c has a higher term than the last one, and no other new value than a role.
@@ -126,18 +130,19 @@ func (d *decoder) mayTimeOut(c spec.State) bool {
 // isEntering reports whether the state c differs from the last one only by its term, and no whole step leads to it.
 func (d *decoder) isEntering(c spec.State) bool {
 	s := d.s
-	if !d.c.Counted || !d.changesOnlyTerm(c) || d.l.event.Step == names.Persist { // see [decoder.observeLabelled]
+	if !d.c.Complete || !d.changesOnlyTerm(c) || d.l.event.Step == names.Persist { // see [decoder.observeLabelled]
 		return false
 	}
 	hearsOfTerm := c.CurrentTerm <= d.shared().highestTerm
+	isUnordered := !d.knowsOrder() // the Timeout of that term may stand later
 	switch {
 	case c.Role == spec.Leader:
-		return s.role == c.Role && hearsOfTerm
-	case d.c.logsEarly, !d.knowsOrder():
+		return s.role == c.Role && (hearsOfTerm || isUnordered)
+	case d.c.logsEarly:
 		return false
 	case c.Role == spec.Candidate:
-		return s.role == c.Role && s.stoodBy == spec.Timeout.String() && (hearsOfTerm || d.mayTimeOut(c))
-	case !hearsOfTerm:
+		return s.role == c.Role && s.stoodBy == spec.Timeout.String() && (hearsOfTerm || isUnordered || d.mayTimeOut(c))
+	case !hearsOfTerm && !isUnordered:
 		return d.mayTimeOut(c)
 	}
 	mayVoteAgain := d.c.serverOf(c.VotedFor).stood >= c.CurrentTerm && !d.c.hasSent(spec.RequestVoteResponse) // no vote has had an action
@@ -147,7 +152,7 @@ func (d *decoder) isEntering(c spec.State) bool {
 // mayPrecedeTimeout reports whether a follower without a vote may have raised its term itself, although another server has that term already.
 func (d *decoder) mayPrecedeTimeout(c spec.State) bool {
 	isIdle := c.Role == spec.Follower && d.s.vote == spec.Nil && d.s.unfinished.kind == noMidStep
-	return d.c.WholeRun && isIdle && c.CurrentTerm <= d.shared().highestTerm && d.changesOnlyTerm(c) && d.mayTimeOut(c)
+	return d.c.WholeRun && isIdle && d.changesOnlyTerm(c) && d.mayTimeOut(c)
 }
 
 // keepsLog reports whether the current line has the log of its server's last one.
@@ -205,11 +210,16 @@ func (d *decoder) isLoading(c spec.State) bool {
 	namesRestarts := !d.c.logsEarly && (d.c.hasMarkers || d.uses[spec.Restart.String()] != nil)
 	switch isEmpty := c.CurrentTerm == 0 && s.term > 0 && l.highestEnd() == 0; {
 	case isEmpty:
-		return namesRestarts || l.event.Step == names.Unknown
+		return namesRestarts && l.mayStandInStart() || l.event.Step == names.Unknown
 	case l.event.Step.Topic() == names.OfProcess:
 		return false
 	case s.unfinished.kind == loading:
-		return slices.Contains(stepsWithinOthers, l.event.Step)
+		return l.mayStandInStart()
 	}
-	return d.c.Counted && namesRestarts && !s.hasStopped && c.CommitIndex < s.commit
+	mayBeLoaded := l.mayStandInStart() || c.CurrentTerm == s.term && d.keepsLog()
+	return d.c.Counted && namesRestarts && mayBeLoaded && !s.hasStopped && c.CommitIndex < s.commit
+}
+
+func (l *line) mayStandInStart() bool {
+	return l.event.Step == names.Restart || slices.Contains(stepsWithinOthers, l.event.Step)
 }

@@ -82,6 +82,11 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	return true
 }
 
+// showsLeadersSnapshot reports whether the state on a line has a snapshot of entries that only other servers have committed.
+func (d *decoder) showsLeadersSnapshot() bool {
+	return d.showsSnapshot() && d.position(names.SnapshotIndex) > d.s.commit && d.position(names.SnapshotIndex) <= d.shared().committed
+}
+
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
 func (d *decoder) passesSnapshot() {
 	l := d.l

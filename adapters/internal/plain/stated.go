@@ -63,7 +63,11 @@ func (d *decoder) takeNextTerm() {
 	l, s := d.l, d.s
 	follows := (l.event.Step.Topic() == names.OfLog || l.event.Step == names.AppendEntries) && !l.hasTerm()
 	falls := l.isStated() && l.has(names.OwnTerm) && l.number[l.first(names.NewTerm, names.OwnTerm)] < s.nextTerm
-	if s.nextTerm > s.term && (follows || falls || d.isRecorded() && l.recordedTerm() != s.nextTerm) {
+	switch {
+	case s.nextTerm <= s.term:
+	case d.isRecorded() && l.recordedTerm() != s.nextTerm: // the log on the line is of a later time
+		d.remember(d.add(spec.BecomeFollower), inTerm(s.nextTerm))
+	case follows, falls:
 		d.step(spec.BecomeFollower, inTerm(s.nextTerm))
 	}
 }
