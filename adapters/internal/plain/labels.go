@@ -50,9 +50,6 @@ func (d *decoder) observeLabelled(c spec.State) {
 			d.hidesRequests()
 			d.testSentEntries(c)
 		}
-		if c.Role == spec.Follower && d.showsLeadersSnapshot() {
-			d.hidesRequests()
-		}
 		d.observeState(c)
 		d.testLeadersEntries()
 		d.followLabel(c)

@@ -10,22 +10,17 @@ import (
 
 // compacts notes a snapshot. From then on, a length is no index, and a state machine may skip entries.
 func (d *decoder) compacts() {
-	d.learn(conventions.Compaction, true)
-	d.learn(conventions.AppliesEveryEntry, false)
-	if d.compactsOwnEntries() {
-		return
-	}
 	d.hidesRequests()
 	d.s.writes.hasSnapshot = true
+	d.learn(conventions.Compaction, true)
+	d.learn(conventions.AppliesEveryEntry, false)
+}
+
+// allowLoading allows that a snapshot has changed the log of a follower, in a way that its line does not show.
+func (d *decoder) allowLoading() {
 	if d.s.role != spec.Leader && d.c.WholeRun {
 		d.takesEntries(spec.State{}, nil)
 	}
-}
-
-// compactsOwnEntries reports whether the action Snapshot covers only what its server has applied, and so has brought it no entries.
-func (d *decoder) compactsOwnEntries() bool {
-	l := d.l
-	return d.isAction() && l.event.Step == names.Snapshot && l.has(names.Index) && d.position(names.Index) <= d.s.lastApply
 }
 
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
@@ -40,6 +35,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	if d.loadsSnapshot(c, index) {
 		return
 	}
+	d.allowLoading()
 	if d.isRecorded() {
 		d.step(spec.Observe, c)
 	}
@@ -69,7 +65,9 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	_, exists := d.recall(about)
 	d.show(about, 0)
 	leader := d.leaderOf(term)
-	isAhead := index > s.lastApply && (index > s.commit || d.holds(conventions.Applies))
+	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
+	isAhead := index > max(s.lastApply, s.lastSnapshot) && (index > s.commit || hasJustStored) && c.Role <= spec.Follower
+	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
 	if !exists || leader == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
 		return false
@@ -77,20 +75,22 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	d.add(spec.Receive).Message = spec.Message{
 		Type: spec.InstallSnapshotRequest, Has: spec.MsgTerm | spec.MsgLogIndex, From: leader.id, To: s.id, Term: term, LogIndex: index,
 	}
+	if d.c.Voters != 0 && !d.c.Conventions.Denies(conventions.FixedVoters) { // otherwise the machine would count no further majority
+		c.Has, c.Config = c.Has|spec.HasConfig, d.c.Voters
+	}
+	if d.holds(conventions.Applies) {
+		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
+	}
 	a := d.step(spec.InstallSnapshot, c)
 	a.Index, a.Term = index, l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
 	return true
-}
-
-// showsLeadersSnapshot reports whether the state on a line has a snapshot of entries that only other servers have committed.
-func (d *decoder) showsLeadersSnapshot() bool {
-	return d.showsSnapshot() && d.position(names.SnapshotIndex) > d.s.commit && d.position(names.SnapshotIndex) <= d.shared().committed
 }
 
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
 func (d *decoder) passesSnapshot() {
 	l := d.l
 	d.compacts()
+	d.allowLoading()
 	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
 	c := d.state()
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
