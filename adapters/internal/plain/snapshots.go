@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"cmp"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -72,18 +74,37 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	if !exists || leader == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
 		return false
 	}
+	if d.holds(conventions.Applies) {
+		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
+	}
+	last := spec.Entry{Index: index, Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
+	if s.holdsCommitted(last, term) { // its log must stay, and InstallSnapshot would allow that it goes
+		setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
+		d.step(spec.Observe, c)
+		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
+	} else {
+		d.installs(c, last, leader)
+	}
+	return true
+}
+
+// holdsCommitted reports whether the lines of s have shown that it has an entry which the leader of a term has committed.
+func (s *server) holdsCommitted(e spec.Entry, term uint64) bool {
+	hasAccepted := s.writes.term == term && s.writes.reach != spec.Any && s.writes.reach >= e.Index
+	own, isListed := s.entryAt(e.Index)
+	return hasAccepted || isListed && own.Term == e.Term || s.end >= e.Index && s.endTerm != 0 && (s.endTerm == e.Term || s.endTerm == term)
+}
+
+// installs adds the steps in which a leader's snapshot arrives and replaces the log. c is the state after them.
+func (d *decoder) installs(c spec.State, last spec.Entry, leader *server) {
 	d.add(spec.Receive).Message = spec.Message{
-		Type: spec.InstallSnapshotRequest, Has: spec.MsgTerm | spec.MsgLogIndex, From: leader.id, To: s.id, Term: term, LogIndex: index,
+		Type: spec.InstallSnapshotRequest, Has: spec.MsgTerm | spec.MsgLogIndex, From: leader.id, To: d.s.id, Term: leader.led, LogIndex: last.Index,
 	}
 	if d.c.Voters != 0 && !d.c.Conventions.Denies(conventions.FixedVoters) { // otherwise the machine would count no further majority
 		c.Has, c.Config = c.Has|spec.HasConfig, d.c.Voters
 	}
-	if d.holds(conventions.Applies) {
-		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
-	}
 	a := d.step(spec.InstallSnapshot, c)
-	a.Index, a.Term = index, l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
-	return true
+	a.Index, a.Term = last.Index, last.Term
 }
 
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
