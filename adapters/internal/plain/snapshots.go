@@ -66,45 +66,26 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	about := subject{kind: snapshotAt, index: index}
 	_, exists := d.recall(about)
 	d.show(about, 0)
-	leader := d.leaderOf(term)
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
 	isAhead := index > max(s.lastApply, s.lastSnapshot) && (index > s.commit || hasJustStored) && c.Role <= spec.Follower
 	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
-	if !exists || leader == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
+	if !exists || d.leaderOf(term) == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
 		return false
 	}
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
 	}
 	last := spec.Entry{Index: index, Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
-	if s.holdsCommitted(last, term) { // its log must stay, and InstallSnapshot would allow that it goes
-		setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
-		d.step(spec.Observe, c)
-		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
-	} else {
-		d.installs(c, last, leader)
+	defaultTerm(&c, term)
+	setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
+	isBehind := max(s.end, s.longest, s.writes.reach) < index && s.writes.unansweredIn == 0
+	if d.readLog(&c); isBehind && !has(c, spec.HasLastIndex) { // the snapshot is then its whole log
+		setLastIndex(&c, index)
 	}
+	d.takesEntries(c, nil) // the step InstallSnapshot would leave its log and its voters open
+	d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
 	return true
-}
-
-// holdsCommitted reports whether the lines of s have shown that it has an entry which the leader of a term has committed.
-func (s *server) holdsCommitted(e spec.Entry, term uint64) bool {
-	hasAccepted := s.writes.term == term && s.writes.reach != spec.Any && s.writes.reach >= e.Index
-	own, isListed := s.entryAt(e.Index)
-	return hasAccepted || isListed && own.Term == e.Term || s.end >= e.Index && s.endTerm != 0 && (s.endTerm == e.Term || s.endTerm == term)
-}
-
-// installs adds the steps in which a leader's snapshot arrives and replaces the log. c is the state after them.
-func (d *decoder) installs(c spec.State, last spec.Entry, leader *server) {
-	d.add(spec.Receive).Message = spec.Message{
-		Type: spec.InstallSnapshotRequest, Has: spec.MsgTerm | spec.MsgLogIndex, From: leader.id, To: d.s.id, Term: leader.led, LogIndex: last.Index,
-	}
-	if d.c.Voters != 0 && !d.c.Conventions.Denies(conventions.FixedVoters) { // otherwise the machine would count no further majority
-		c.Has, c.Config = c.Has|spec.HasConfig, d.c.Voters
-	}
-	a := d.step(spec.InstallSnapshot, c)
-	a.Index, a.Term = last.Index, last.Term
 }
 
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
