@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file remembers which recent entries are commands or signatures. With [Profile.AppliesCommandsOnly], a state machine may
 // skip a no-op but never a command. With [Profile.SignedCommits], elections compare the last signatures.
 //
@@ -34,7 +36,7 @@ func (m *Machine) lastOfKind(log Tip, after uint64, kind EntryKind) *content {
 // what describes the current step for the message. It is a format, in which %d stands for the step's own index.
 func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what string) bool {
 	mayLoadSnapshotUnseen := m.missing.byDesign(ShowsSnapshots | ShowsReceives) // which skips commands legally
-	if index <= s.applied.Hi.N || mayLoadSnapshotUnseen {
+	if index <= s.applied.Hi.N || mayLoadSnapshotUnseen || m.Group.Conventions.Denies(conventions.Applies) {
 		return false
 	}
 	log, known := m.committedLog(s, index)

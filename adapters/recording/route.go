@@ -23,7 +23,7 @@ func (r *reader) shapeOf(l *line) shape {
 	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && r.first == ofEvent:
 		return ofEvent
 	case l.shape == ofState && r.keepsStates && r.hasHeader():
-	case (l.isEvent || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
+	case (r.isEvent(l) || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
 		return ofEvent
 	case l.shape == ofCall: // a call needs no header, and may stand among actions
 	case l.shape == ofState && !r.hasHeader(): // without a header, it is the program's own JSON
@@ -35,18 +35,24 @@ func (r *reader) shapeOf(l *line) shape {
 	return l.shape
 }
 
+// isEvent reports whether a line shows that those of its shape are events. If only some actions have a whole state, the others tell of steps
+// that the reader of states would miss.
+func (r *reader) isEvent(l *line) bool { return l.isEvent || l.isAction && r.areEvents[ofAction] }
+
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
 func (p *parser) needsEvents(object gjson.Result) bool {
 	switch p.shape {
 	case ofAction:
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
-		if !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
+		mayBeAction := p.paths[keyTerm] == "currentTerm" && object.Get("action").Exists()
+		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
-		return s.IsActionWithMessage
+		p.isAction = s.IsAction
+		return s.IsActionWithMessage || s.IsActionWithEntry
 	}
 	return false
 }

@@ -26,7 +26,7 @@ func (d *decoder) isLabelled() bool {
 func (d *decoder) hasMereLabel() bool {
 	l, e := d.l, d.l.event
 	switch {
-	case !d.isLabelled(), e.Reads && l.has(names.Index):
+	case !d.isLabelled():
 		return false
 	case e.IsMessage(): // every server may have a timer of that name
 		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
@@ -64,17 +64,17 @@ func (d *decoder) precedesFirstTimeout(c spec.State) bool {
 // takesEntriesUnasked reports whether a follower in the state c has new entries that its leader has shown, and its last request has not brought.
 func (d *decoder) takesEntriesUnasked(c spec.State) bool {
 	leader := d.leaderOf(c.CurrentTerm)
-	if c.Role != spec.Follower || leader == nil {
+	if c.Role > spec.Follower || leader == nil {
 		return false
 	}
 	if d.keepsLog() { // that saves parsing most logs
 		return false
 	}
-	end, brought := d.l.highestEnd(), d.s.request.LogIndex+d.s.request.Entries
+	end, brought := d.endOnLine(), d.s.request.LogIndex+d.s.request.Entries
 	if d.s.writes.term == c.CurrentTerm { // it has answered that request
 		brought = max(brought, d.s.writes.reach)
 	}
-	return end > brought && end <= leader.end && (end > d.s.end || d.s.conflictsAt(end, leader))
+	return end > brought && end <= leader.end && (end > d.s.end || d.s.conflictsAt(end, leader) || !d.isRecorded())
 }
 
 // testSentEntries doubts such entries if the leader's requests have lines, and none has carried them.
@@ -106,6 +106,9 @@ func (d *decoder) followLabel(c spec.State) {
 		d.s.sentEnd = spec.Any
 	}
 	switch step := l.event.Step; {
+	case l.answersRead():
+		d.step(spec.Read, c).Index = d.position(names.Index)
+		d.keepOwnLog()
 	case d.c.elected && l.mayChangeVoters():
 		d.c.changeLabel = l.title
 	case c.Role == spec.Follower && d.mayBeRestart():

@@ -38,8 +38,11 @@ var stepsWithinOthers = []names.Step{names.Unknown, names.UpdateTerm, names.Beco
 // withholdsState reports whether the current line may stand in the middle of a step, and then awaits the end of that.
 func (d *decoder) withholdsState() bool {
 	l, s := d.l, d.s
-	if !d.hasMereLabel() || s.restartsNext { // a marker promises the loaded state
+	if s.restartsNext { // a marker promises the loaded state
 		return false
+	}
+	if !d.hasMereLabel() {
+		return d.withholdsWrite()
 	}
 	d.takeNextTerm()
 	switch c := d.localState(); {
@@ -49,7 +52,7 @@ func (d *decoder) withholdsState() bool {
 	case s.hasStopped, !slices.Contains(stepsWithinOthers, l.event.Step), l.has(names.Applied) && d.position(names.Applied) < s.recorded.applied:
 		return false
 	case d.isWriting(c):
-		d.await(writing, "stores entries that no request has brought it")
+		d.awaitRequest()
 	case d.isEntering(c):
 		mayKeepRole := s.unfinished.kind != noMidStep && c.Role == spec.Leader // the two lines may be two steps
 		s.unfinished.isFinal = s.unfinished.isFinal || mayKeepRole
@@ -66,7 +69,7 @@ func (d *decoder) await(kind midStep, why string) {
 	u := &d.s.unfinished
 	isOtherStep := u.kind != noMidStep && u.kind != loading && u.term != d.l.recordedTerm()
 	u.isFinal = u.isFinal || isOtherStep
-	u.kind, u.term, u.end, u.vote = kind, d.l.recordedTerm(), d.l.highestEnd(), d.recordedVote().VotedFor
+	u.kind, u.term, u.end, u.vote = kind, d.l.recordedTerm(), d.endOnLine(), d.recordedVote().VotedFor
 	d.raise(d.ownAction("unfinished step"), d.c.NameOf(d.s.id)+" "+why)
 }
 
@@ -88,11 +91,15 @@ func (d *decoder) followUnfinished(was recordedState) {
 		d.awaitRole(storing)
 	case isUnelected && l.stepsDown() && !d.isAction():
 		d.awaitRole(steppingDown)
-	case u.kind == noMidStep:
-	case u.isFinal, l.role == spec.Leader && u.kind != entering, !d.endsStep(was):
-		*u = unfinished{isFinal: true}
-	default:
-		*u = unfinished{}
+	case u.kind != noMidStep:
+		d.finish((l.role != spec.Leader || u.kind == entering) && d.endsStep(was))
+	}
+}
+
+// finish stops waiting for the unfinished step. Its doubt stays unless it has ended.
+func (d *decoder) finish(hasEnded bool) {
+	u := &d.s.unfinished
+	if *u = (unfinished{isFinal: u.isFinal || !hasEnded}); !u.isFinal {
 		conventions.Settle(&d.c.Recording, d.ownAction("unfinished step"))
 	}
 }
@@ -107,7 +114,7 @@ func (d *decoder) endsStep(was recordedState) bool {
 	case steppingDown: // a crash also ends a role that the step has kept
 		return step == names.Timeout || keepsTerm && step.Topic() != names.OfProcess
 	case writing:
-		return keepsTerm && s.end >= u.end && (s.end != was.end || s.endTerm != was.endTerm)
+		return keepsTerm && s.end >= u.end && (s.end != was.end || s.endTerm != was.endTerm || d.writesUpTo(u.end))
 	case loading:
 		return step.Topic() == names.OfProcess
 	}
@@ -153,52 +160,6 @@ func (d *decoder) isEntering(c spec.State) bool {
 func (d *decoder) mayPrecedeTimeout(c spec.State) bool {
 	isIdle := c.Role == spec.Follower && d.s.vote == spec.Nil && d.s.unfinished.kind == noMidStep
 	return d.c.WholeRun && isIdle && d.changesOnlyTerm(c) && d.mayTimeOut(c)
-}
-
-// keepsLog reports whether the current line has the log of its server's last one.
-func (d *decoder) keepsLog() bool {
-	if d.s.logText == "" || !d.l.has(names.Log) {
-		return d.l.highestEnd() == d.s.end
-	}
-	return d.l.text(names.Log) == d.s.logText
-}
-
-// isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
-func (d *decoder) isWriting(c spec.State) bool {
-	s := d.s
-	keepsVote := c.CurrentTerm == s.term && c.VotedFor == s.vote || c.CurrentTerm > s.term && c.VotedFor == spec.Nil
-	if c.Role != spec.Follower || !keepsVote || d.keepsLog() || d.leaderOf(c.CurrentTerm) == nil {
-		return false
-	}
-	isStored := d.l.event.Step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c)
-	return (isStored || d.dropsConflict(c)) && d.copiesLeader(c)
-}
-
-// dropsConflict reports whether the log on a line is the last one, cut off before an uncommitted entry that its leader lacks.
-func (d *decoder) dropsConflict(c spec.State) bool {
-	s, end := d.s, d.l.highestEnd()
-	return end >= s.commit && s.conflictsAt(end+1, d.leaderOf(c.CurrentTerm)) && !s.conflictsAt(end, d.leaderOf(c.CurrentTerm))
-}
-
-// conflictsAt reports whether the logs of two servers list different terms at an index.
-func (s *server) conflictsAt(index uint64, other *server) bool {
-	own, isListed := s.entryAt(index)
-	others, isListedToo := other.entryAt(index)
-	return isListed && isListedToo && own.Term != others.Term
-}
-
-// copiesLeader reports whether a request of the known leader can have given the log and the commit index on a line with the state c.
-// Any others must reach the machine. Either server may have compacted its log.
-func (d *decoder) copiesLeader(c spec.State) bool {
-	leader, log := d.leaderOf(c.CurrentTerm), d.list(names.Log)
-	base, _ := d.baseOfLog()
-	number(log, base+1)
-	differs := func(e spec.Entry) bool {
-		original, isListed := leader.entryAt(e.Index)
-		return isListed && original != e
-	}
-	fitsCommit := c.CommitIndex >= d.s.commit && c.CommitIndex <= min(d.l.highestEnd(), d.shared().committed)
-	return fitsCommit && c.LastTerm <= leader.endTerm && !slices.ContainsFunc(log, differs)
 }
 
 // isLoading reports whether the state c may be that of a new process which is still reading its disk.

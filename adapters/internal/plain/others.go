@@ -59,8 +59,7 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 		d.add(spec.Observe)
 		d.guesses = base
 	}
-	answersRead := l.event.Reads && l.has(names.Index) && l.result != spec.Fails
-	if answersRead {
+	if l.answersRead() {
 		c := d.state()
 		d.showsBareCommit(&c)
 		d.step(spec.Read, c).Index = d.position(names.Index)
@@ -74,6 +73,10 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: conventions.UnknownEvent + l.title}
 	}
 	return noStep
+}
+
+func (l *line) answersRead() bool {
+	return l.event.Reads && l.has(names.Index) && l.result != spec.Fails
 }
 
 // mayBeEventID reports whether the name is an id that no step of a server has had, on a line that shows no state.
@@ -138,7 +141,8 @@ func (d *decoder) testVariables(c spec.State) {
 	}
 	forget(&shown, spec.HasRole|spec.HasTerm)
 	isNews := shown.VotedFor != s.vote && shown.VotedFor != spec.Nil || shown.Has&spec.HasCommit != 0 && shown.CommitIndex != s.commit
-	if !isNews && !l.has(names.Log) && (shown.Has&spec.HasLastIndex == 0 || shown.LastIndex == s.end) {
+	hasUnreadLog := l.has(names.Log) && !l.answersRead() // that step has had it
+	if !isNews && !hasUnreadLog && (shown.Has&spec.HasLastIndex == 0 || shown.LastIndex == s.end) {
 		return
 	}
 	shown.Has, shown.CurrentTerm = shown.Has|c.Has&spec.HasTerm, c.CurrentTerm

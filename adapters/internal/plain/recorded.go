@@ -99,6 +99,7 @@ func (d *decoder) followRecordedState() {
 		s.recorded.applied = 0
 	}
 	if !d.isRecorded() {
+		d.followWrite()
 		return
 	}
 	conventions.NoteWholeState(&d.c.Recording)
@@ -134,9 +135,25 @@ func (d *decoder) followRecordedVote(was spec.ID) {
 	if s.recorded.vote = s.vote; s.vote == was {
 		return
 	}
+	d.testVoteHasCandidate(d.c.serverOf(s.vote))
 	if d.storeVote(c); s.recorded.leads { // see [decoder.showLeadership]
 		setRole(&d.last.After, spec.Leader)
 	}
+}
+
+// testVoteHasCandidate doubts a new vote for a server that has not campaigned in this term. The machine would assume a request without a line.
+func (d *decoder) testVoteHasCandidate(candidate *server) {
+	s := d.s
+	showsElections := d.c.WholeRun && d.c.Counted && !d.c.logsEarly
+	if showsElections && candidate != s && candidate.stood < s.term && !candidate.timedOut {
+		d.raise(candidacy(candidate, s.term), fmt.Sprintf("%s votes for %s in term %d, in which no line shows it as a candidate",
+			d.c.NameOf(s.id), d.c.NameOf(candidate.id), s.term))
+	}
+}
+
+// candidacy names that doubt. A late line of the election settles it.
+func candidacy(s *server, term uint64) string {
+	return fmt.Sprint("candidacy of ", s.id, " in term ", term)
 }
 
 // followHeldEntries doubts a log that has lost an acknowledged entry. The machine would assume that a request without a line has removed it.

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -13,7 +14,7 @@ import (
 // compacts notes a snapshot. From then on, a length is no index, and a state machine may skip entries.
 func (d *decoder) compacts() {
 	d.hidesRequests()
-	d.s.writes.hasSnapshot = true
+	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
 	d.learn(conventions.Compaction, true)
 	d.learn(conventions.AppliesEveryEntry, false)
 }
@@ -23,6 +24,11 @@ func (d *decoder) allowLoading() {
 	if d.s.role != spec.Leader && d.c.WholeRun {
 		d.takesEntries(spec.State{}, nil)
 	}
+}
+
+// hasTaken reports whether s has accepted its leader's entries up to an index, so that a snapshot of them brings no others.
+func (s *server) hasTaken(index uint64) bool {
+	return s.writes.term == s.term && index <= s.writes.reach && s.writes.reach != spec.Any
 }
 
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
@@ -37,22 +43,24 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	if d.loadsSnapshot(c, index) {
 		return
 	}
-	d.allowLoading()
+	if index == names.NoKey || !d.isAction() || !d.s.hasTaken(d.position(index)) {
+		d.allowLoading()
+	}
 	if d.isRecorded() {
 		d.step(spec.Observe, c)
 	}
-	mayBeOfVariables := l.isState() && l.event.OfSpec
+	isUncommitted := d.isAction() && d.knowsOrder() && l.has(names.Index) && d.position(index) > max(d.shared().committed, c.CommitIndex)
+	mayBeOfVariables := l.isState() && l.event.OfSpec && (d.isRecorded() || !isUncommitted) // see [decoder.followSnapshot]
 	isDocumented := l.isStated() || l.title == spec.TakeSnapshot.String() && d.isRecorded() // another event may name the first entry that it keeps
 	if showsEnd := index == names.SnapshotIndex && !mayBeOfVariables || index == names.Index && isDocumented; !showsEnd {
 		return
 	}
-	last := spec.Entry{Index: d.position(index), Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
-	if d.isRecorded() && !d.holds(conventions.Applies) {
-		d.addRecordedSnapshot(last)
-		return
-	}
+	d.suppose(conventions.Applies, false)
 	a := d.add(spec.TakeSnapshot)
-	a.Index, a.Term = last.Index, last.Term
+	a.Index, a.Term = d.position(index), l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
+	if d.isRecorded() && !d.holds(conventions.Applies) { // nothing else bounds it
+		d.showsBareCommit(&a.After)
+	}
 }
 
 // loadsSnapshot reads the action Snapshot, which takes or loads one, as the load of a leader's, and reports whether it did. It does if
@@ -64,14 +72,20 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	}
 	index, term := d.position(k), max(c.CurrentTerm, s.term)
 	about := subject{kind: snapshotAt, index: index}
-	_, exists := d.recall(about)
-	d.show(about, 0)
+	earlier, exists := d.recall(about)
+	d.show(about, max(earlier.value, min(s.lastApply, index)))
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
-	isAhead := index > max(s.lastApply, s.lastSnapshot) && (index > s.commit || hasJustStored) && c.Role <= spec.Follower
+	isUncommitted := index > s.commit || hasJustStored
+	skipsCommands := earlier.value > s.lastApply && d.contents.applyForm != form{}
+	isAhead := index > max(s.lastApply, s.lastSnapshot) && (isUncommitted || skipsCommands) && c.Role <= spec.Follower
 	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
 	if !exists || d.leaderOf(term) == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
 		return false
+	}
+	if !isUncommitted && !l.has(names.Applied) { // it may as well have taken one too early
+		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
+			d.c.NameOf(s.id), index, s.lastApply))
 	}
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
@@ -83,7 +97,11 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	if d.readLog(&c); isBehind && !has(c, spec.HasLastIndex) { // the snapshot is then its whole log
 		setLastIndex(&c, index)
 	}
-	d.takesEntries(c, nil) // the step InstallSnapshot would leave its log and its voters open
+	if s.hasTaken(index) {
+		d.step(spec.Observe, c)
+	} else {
+		d.takesEntries(c, nil) // the step InstallSnapshot would leave its log and its voters open
+	}
 	d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
 	return true
 }

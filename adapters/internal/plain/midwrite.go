@@ -1,0 +1,128 @@
+package plain
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A follower truncates and stores its log before it answers a request, so the lines of those writes may precede that of the request.
+// This file recognizes them. Like any state from the middle of a step (midstep.go), they await the end of that step.
+
+// withholdsWrite is [decoder.withholdsState] for the actions Truncate and Persist, which need show no more than the end of the log.
+func (d *decoder) withholdsWrite() bool {
+	l, s := d.l, d.s
+	if l.event.Step != names.Truncate && l.event.Step != names.Persist || !d.isAction() || s.hasStopped || s.request.Entries > 0 {
+		return false
+	}
+	contradictsItself := l.event.Step == names.Truncate && l.has(names.FirstIndex) && d.position(names.FirstIndex) != d.endOnLine()+1
+	if contradictsItself || !d.isWriting(d.localState()) {
+		return false
+	}
+	d.awaitRequest()
+	return true
+}
+
+func (d *decoder) awaitRequest() {
+	d.await(writing, "changes its log, and no request or entry follows that explains it")
+}
+
+// followWrite is [decoder.followUnfinished] for a line without a whole state.
+func (d *decoder) followWrite() {
+	s, u := d.s, d.s.unfinished
+	switch step := d.l.event.Step; {
+	case u.kind != writing:
+	case s.term == u.term && d.writesUpTo(u.end):
+		if !d.showsLogEnd() {
+			s.end, s.endTerm = max(u.end, d.position(names.Index)), 0
+		}
+		d.finish(true)
+	case d.showsLogEnd():
+		d.finish(s.term == u.term && s.end > u.end)
+	case step != names.Persist && step != names.AdvanceCommit: // those may be part of the same step
+		d.finish(false)
+	}
+}
+
+// writesUpTo reports whether the current line appends or accepts entries, up to an index at least.
+func (d *decoder) writesUpTo(index uint64) bool {
+	step, w := d.l.event.Step, d.s.writes
+	return step == names.Append && d.s.end >= index || step == names.AppendEntries && w.term == d.s.term && w.reach >= index
+}
+
+// showsLogEnd reports whether [decoder.endOnLine] is known.
+func (d *decoder) showsLogEnd() bool {
+	_, isPlaced := d.baseOfLog()
+	return d.l.has(names.Log) && isPlaced || has(d.state(), spec.HasLastIndex) || d.l.has(names.LastIndex)
+}
+
+// endOnLine returns where the log on the current line ends.
+func (d *decoder) endOnLine() uint64 {
+	if c := d.localState(); has(c, spec.HasLastIndex) {
+		return c.LastIndex
+	}
+	return d.l.highestEnd()
+}
+
+// keepsLog reports whether the current line has the log of its server's last one.
+func (d *decoder) keepsLog() bool {
+	if _, isPlaced := d.baseOfLog(); d.s.logText != "" && d.l.has(names.Log) && isPlaced {
+		return d.l.text(names.Log) == d.s.logText
+	}
+	return d.endOnLine() == d.s.end && cmp.Or(d.localState().LastTerm, d.s.endTerm) == d.s.endTerm
+}
+
+// isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
+func (d *decoder) isWriting(c spec.State) bool {
+	s := d.s
+	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(c, spec.HasVote)) || c.CurrentTerm > s.term && c.VotedFor == spec.Nil
+	if c.Role > spec.Follower || !keepsVote || !d.showsLogEnd() || d.keepsLog() || d.leaderOf(c.CurrentTerm) == nil {
+		return false
+	}
+	isStored := d.l.event.Step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c)
+	return (isStored || d.dropsConflict(c)) && d.copiesLeader(c)
+}
+
+// dropsConflict reports whether the log on a line is the last one, cut off before an uncommitted entry that its leader lacks.
+func (d *decoder) dropsConflict(c spec.State) bool {
+	s, end, leader := d.s, d.endOnLine(), d.leaderOf(c.CurrentTerm)
+	if end < s.commit {
+		return false
+	}
+	if d.isRecorded() && s.listsEnd() && leader.listsEnd() {
+		return s.conflictsAt(end+1, leader) && !s.conflictsAt(end, leader)
+	}
+	isShorter := end < max(s.end, s.writes.reach)
+	matchesLeader := s.endTerm == c.CurrentTerm || s.writes.term == c.CurrentTerm && s.writes.reach > end
+	return isShorter && !matchesLeader
+}
+
+// listsEnd reports whether the last list of s reaches the end of its log.
+func (s *server) listsEnd() bool {
+	_, isListed := s.entryAt(s.end)
+	return isListed
+}
+
+// conflictsAt reports whether the logs of two servers list different terms at an index.
+func (s *server) conflictsAt(index uint64, other *server) bool {
+	own, isListed := s.entryAt(index)
+	others, isListedToo := other.entryAt(index)
+	return isListed && isListedToo && own.Term != others.Term
+}
+
+// copiesLeader reports whether a request of the known leader can have given the log and the commit index on a line with the state c.
+// Any others must reach the machine. Either server may have compacted its log.
+func (d *decoder) copiesLeader(c spec.State) bool {
+	leader, log := d.leaderOf(c.CurrentTerm), d.list(names.Log)
+	base, isPlaced := d.baseOfLog()
+	number(log, base+1)
+	differs := func(e spec.Entry) bool {
+		original, isListed := leader.entryAt(e.Index)
+		return isListed && original != e
+	}
+	fitsCommit := !has(c, spec.HasCommit) || c.CommitIndex >= d.s.commit && c.CommitIndex <= min(d.endOnLine(), d.shared().committed)
+	return fitsCommit && c.LastTerm <= cmp.Or(leader.endTerm, c.CurrentTerm) && !(isPlaced && slices.ContainsFunc(log, differs))
+}
