@@ -65,7 +65,7 @@ func (r *reader) LookAhead(head [][]byte) {
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
 			break
 		}
-		hasEvent[l.shape] = hasEvent[l.shape] || l.isEvent
+		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
 	}
 	if hasEvent[ofAction] {
 		r.noteEvent(ofAction)

@@ -35,9 +35,11 @@ func (r *reader) shapeOf(l *line) shape {
 	return l.shape
 }
 
-// isEvent reports whether a line shows that those of its shape are events. If only some actions have a whole state, the others tell of steps
-// that the reader of states would miss.
-func (r *reader) isEvent(l *line) bool { return l.isEvent || l.isAction && r.areEvents[ofAction] }
+// isEvent reports whether a line shows that those of its shape are events. The reader of states would drop the entry of an action, and miss the
+// steps of the actions without a whole state. But only that reader knows a bootstrapped log, and it keeps an input once the opening is over.
+func (r *reader) isEvent(l *line) bool {
+	return l.isEvent || l.isAction && (l.hasEntry || r.areEvents[ofAction]) && !r.beginsWithLog && r.opening.isOpen
+}
 
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
 func (p *parser) needsEvents(object gjson.Result) bool {
@@ -51,8 +53,9 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		}
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
-		p.isAction = s.IsAction
-		return s.IsActionWithMessage || s.IsActionWithEntry
+		p.isAction = s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
+		p.hasEntry = s.HasEntry
+		return s.IsActionWithMessage
 	}
 	return false
 }
@@ -74,6 +77,9 @@ func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, nam
 
 // noteRecording looks for a line that fits only a recording, until the input turns out to have events.
 func (r *reader) noteRecording(l *line, text []byte) {
+	if isStep := l.shape != ofHeader && l.shape != ofOther; isStep && !r.hasBegun {
+		r.hasBegun, r.beginsWithLog = true, l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "0.term").Uint() > 0
+	}
 	switch {
 	case r.keepsStates, r.areEvents[ofState]:
 	case l.shape == ofHeader: // only the reader of states allows for equal times

@@ -67,10 +67,18 @@ func (d *decoder) withholdsState() bool {
 
 func (d *decoder) await(kind midStep, why string) {
 	u := &d.s.unfinished
-	isOtherStep := u.kind != noMidStep && u.kind != loading && u.term != d.l.recordedTerm()
+	isOtherStep := u.kind != noMidStep && u.kind != loading && u.term != d.termOnLine()
 	u.isFinal = u.isFinal || isOtherStep
-	u.kind, u.term, u.end, u.vote = kind, d.l.recordedTerm(), d.endOnLine(), d.recordedVote().VotedFor
+	u.kind, u.term, u.end, u.vote = kind, d.termOnLine(), d.endOnLine(), d.recordedVote().VotedFor
 	d.raise(d.ownAction("unfinished step"), d.c.NameOf(d.s.id)+" "+why)
+}
+
+// termOnLine returns the server's own term on the current line, or else on its earlier ones.
+func (d *decoder) termOnLine() uint64 {
+	if d.l.hasTerm() {
+		return d.l.recordedTerm()
+	}
+	return max(d.s.term, d.s.unfinished.term)
 }
 
 func (d *decoder) awaitRole(kind midStep) {
@@ -107,7 +115,7 @@ func (d *decoder) finish(hasEnded bool) {
 // endsStep reports whether the current line shows the result of the unfinished step.
 func (d *decoder) endsStep(was recordedState) bool {
 	s, u, step := d.s, d.s.unfinished, d.l.event.Step
-	keepsTerm := d.l.recordedTerm() == u.term
+	keepsTerm := d.termOnLine() == u.term
 	switch u.kind {
 	case storing:
 		return step == names.Timeout || keepsTerm

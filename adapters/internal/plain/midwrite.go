@@ -18,8 +18,12 @@ func (d *decoder) withholdsWrite() bool {
 	if l.event.Step != names.Truncate && l.event.Step != names.Persist || !d.isAction() || s.hasStopped || s.request.Entries > 0 {
 		return false
 	}
+	if !d.holds(conventions.Requests) { // the machine infers the request
+		return false
+	}
 	contradictsItself := l.event.Step == names.Truncate && l.has(names.FirstIndex) && d.position(names.FirstIndex) != d.endOnLine()+1
-	if contradictsItself || !d.isWriting(d.localState()) {
+	c := d.localState()
+	if defaultTerm(&c, s.term); contradictsItself || !d.isWriting(c) {
 		return false
 	}
 	d.awaitRequest()
@@ -30,20 +34,33 @@ func (d *decoder) awaitRequest() {
 	d.await(writing, "changes its log, and no request or entry follows that explains it")
 }
 
+// endWriteAtCrash gives the machine a write whose request has lost its line in a crash.
+func (d *decoder) endWriteAtCrash() {
+	u := d.s.unfinished
+	if u.kind != writing || d.l.event.Step.Topic() != names.OfProcess || !d.isAction() {
+		return
+	}
+	d.hidesRequests()
+	d.record(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasLastIndex, CurrentTerm: u.term, LastIndex: u.end})
+	d.finish(true)
+}
+
 // followWrite is [decoder.followUnfinished] for a line without a whole state.
 func (d *decoder) followWrite() {
 	s, u := d.s, d.s.unfinished
 	switch step := d.l.event.Step; {
 	case u.kind != writing:
-	case s.term == u.term && d.writesUpTo(u.end):
+	case step == names.Persist, step == names.AdvanceCommit, step == names.Apply: // those may be part of the same step
+		if d.showsLogEnd() && s.end > u.end {
+			d.finish(d.termOnLine() == u.term)
+		}
+	case d.termOnLine() == u.term && d.writesUpTo(u.end):
 		if !d.showsLogEnd() {
 			s.end, s.endTerm = max(u.end, d.position(names.Index)), 0
 		}
 		d.finish(true)
-	case d.showsLogEnd():
-		d.finish(s.term == u.term && s.end > u.end)
-	case step != names.Persist && step != names.AdvanceCommit: // those may be part of the same step
-		d.finish(false)
+	default:
+		d.finish(d.showsLogEnd() && d.termOnLine() == u.term && s.end > u.end)
 	}
 }
 
@@ -92,12 +109,14 @@ func (d *decoder) dropsConflict(c spec.State) bool {
 	if end < s.commit {
 		return false
 	}
-	if d.isRecorded() && s.listsEnd() && leader.listsEnd() {
+	if d.l.has(names.Log) && s.listsEnd() && leader.listsEnd() {
 		return s.conflictsAt(end+1, leader) && !s.conflictsAt(end, leader)
 	}
 	isShorter := end < max(s.end, s.writes.reach)
-	matchesLeader := s.endTerm == c.CurrentTerm || s.writes.term == c.CurrentTerm && s.writes.reach > end
-	return isShorter && !matchesLeader
+	matchesLeader := s.endTerm == c.CurrentTerm || s.hasFrom(c.CurrentTerm, end+1)
+	last := max(s.writes.term, s.led)
+	hasSameSource := leader.hasFrom(last, end+1) && (s.led == last || s.hasFrom(last, end+1))
+	return isShorter && !matchesLeader && !hasSameSource
 }
 
 // listsEnd reports whether the last list of s reaches the end of its log.

@@ -26,11 +26,6 @@ func (d *decoder) allowLoading() {
 	}
 }
 
-// hasTaken reports whether s has accepted its leader's entries up to an index, so that a snapshot of them brings no others.
-func (s *server) hasTaken(index uint64) bool {
-	return s.writes.term == s.term && index <= s.writes.reach && s.writes.reach != spec.Any
-}
-
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
 func (d *decoder) takesSnapshot(c spec.State) {
 	l := d.l
@@ -39,11 +34,12 @@ func (d *decoder) takesSnapshot(c spec.State) {
 		return
 	}
 	d.compacts()
+	c = d.localState() // without the length of its log
 	index := l.first(names.SnapshotIndex, names.Index)
 	if d.loadsSnapshot(c, index) {
 		return
 	}
-	if index == names.NoKey || !d.isAction() || !d.s.hasTaken(d.position(index)) {
+	if index == names.NoKey || !d.isAction() || !d.s.hasFrom(d.s.term, d.position(index)) { // otherwise it brings no new entry
 		d.allowLoading()
 	}
 	if d.isRecorded() {
@@ -97,7 +93,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	if d.readLog(&c); isBehind && !has(c, spec.HasLastIndex) { // the snapshot is then its whole log
 		setLastIndex(&c, index)
 	}
-	if s.hasTaken(index) {
+	if s.hasFrom(s.term, index) {
 		d.step(spec.Observe, c)
 	} else {
 		d.takesEntries(c, nil) // the step InstallSnapshot would leave its log and its voters open

@@ -40,6 +40,11 @@ func (w *writes) accept(m, request spec.Message, end uint64) {
 	w.end, w.hasSnapshot = end, false
 }
 
+// hasFrom reports whether the last entries that s has accepted were from the leader of a term, and have reached an index.
+func (s *server) hasFrom(term, index uint64) bool {
+	return s.writes.term == term && index <= s.writes.reach && s.writes.reach != spec.Any
+}
+
 // noteSent takes a request of a leader. One that hides where its entries end may have all of them.
 func (s *server) noteSent(m spec.Message) {
 	const placed = spec.MsgLogIndex | spec.MsgEntries
