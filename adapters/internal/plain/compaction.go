@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -15,8 +16,10 @@ import (
 // baseOfLog returns the index before the first entry of the log on a line, and whether that is known.
 func (d *decoder) baseOfLog() (base uint64, isKnown bool) {
 	switch {
-	case !d.l.has(names.Log), !d.holds(conventions.Compaction):
+	case !d.l.has(names.Log):
 		return 0, true
+	case !d.holds(conventions.Compaction):
+		return 0, d.c.WholeRun || !d.l.listsOnlyTail() // the line of its snapshot may be missing
 	case !d.l.has(names.SnapshotIndex):
 		return 0, d.needsNoSnapshotIndex()
 	case d.c.Conventions.Denies(conventions.LogAfterSnapshot), d.l.has(names.MessageTerm) && d.l.mayOfferSnapshot(d.l.paths[names.SnapshotIndex]):
@@ -36,7 +39,7 @@ func (d *decoder) needsNoSnapshotIndex() bool {
 	}
 	end, isPlaced := l.lengthOfList(), d.c.WholeRun && d.c.isReadFromStart && !s.hasCompacted
 	switch {
-	case gjson.Get(l.text(names.Log), "0.index").Exists():
+	case l.listsIndexes():
 		end, isPlaced = l.highestEnd(), true
 	case l.has(names.OwnLastIndex):
 		isPlaced = end == d.position(names.OwnLastIndex)
@@ -44,17 +47,63 @@ func (d *decoder) needsNoSnapshotIndex() bool {
 	return isPlaced && end >= max(l.number[names.Commit], l.number[names.Applied], s.lastSnapshot)
 }
 
+// listsOnlyTail reports whether a list without indexes has fewer entries than both the last index and the commit index beside it.
+func (l *line) listsOnlyTail() bool {
+	return l.has(names.OwnLastIndex) && !l.has(names.SnapshotIndex) && !l.listsIndexes() && l.lengthOfList() < min(l.number[names.OwnLastIndex], l.number[names.Commit])
+}
+
+func (l *line) listsIndexes() bool { return gjson.Get(l.text(names.Log), "0.index").Exists() }
+
 func (l *line) lengthOfList() uint64 { return gjson.Get(l.text(names.Log), "#").Uint() }
 
-// skipList takes a list whose place is unknown. Wherever it begins, it and the server's last Snapshot must cover the committed entries.
+// followCompaction drops a list that has lost only committed entries at its beginning, before the line of its Snapshot. A program stores
+// that list first, and a crash may then take the line.
+func (d *decoder) followCompaction() {
+	l, s := d.l, d.s
+	restarts := l.event.Step == names.Restart && d.holds(conventions.Compaction)
+	if l.event.Step != names.Persist && !restarts || !l.has(names.Log) || l.has(names.SnapshotIndex) || s.hasCompacted || !l.namesAction() {
+		return
+	}
+	length, was := l.lengthOfList(), uint64(len(s.log))
+	covered := s.commit
+	if d.holds(conventions.Compaction) { // it may load the snapshot of another server
+		covered = d.shared().committed
+	}
+	if length >= was || was-length > covered || !strings.HasSuffix(s.logText, l.text(names.Log)[1:]) || l.listsIndexes() {
+		return
+	}
+	mayHaveLostEnd := strings.HasPrefix(s.logText, strings.TrimSuffix(l.text(names.Log), "]"))
+	if mayHaveLostEnd && (restarts || d.isWriting(d.localState())) {
+		return
+	}
+	l.setText(names.Log, "")
+	s.hasCompacted = restarts
+	d.raise(d.ownAction("Snapshot"), fmt.Sprintf(`the log of %s has lost entries, and no Snapshot follows; if it has one, add "snapshotIndex"`, d.c.NameOf(s.id)))
+}
+
+// skipList takes a list whose place is unknown. Wherever it begins, it and the server's last Snapshot must cover what the step has to keep.
 func (d *decoder) skipList() {
 	s := d.s
 	s.hasCompacted = true
-	knowsSnapshot := s.lastSnapshot != 0 && s.writes.snapshotIn == 0 && d.l.event.Step == names.Restart
-	if knowsSnapshot && s.lastSnapshot+d.l.lengthOfList() < s.commit {
-		d.raise("lost entry", fmt.Sprintf(`%s restarts with a log that is too short for its snapshot up to %d and its committed entries up to %d; add "snapshotIndex" to check it`,
-			d.c.NameOf(s.id), s.lastSnapshot, s.commit))
+	knowsSnapshot := s.lastSnapshot != 0 && s.writes.snapshotIn == 0
+	if kept := d.mustKeep(); knowsSnapshot && kept > 0 && s.lastSnapshot+d.l.lengthOfList() < kept {
+		d.raise("lost entry", fmt.Sprintf(`%s has had entry %d, and its log is too short for that after a snapshot up to %d; add "snapshotIndex" to check it`,
+			d.c.NameOf(s.id), kept, s.lastSnapshot))
 	}
+}
+
+// mustKeep returns the last entry that must survive a Restart, or a server's own Snapshot. For any other step it is 0.
+func (d *decoder) mustKeep() uint64 {
+	switch s, l := d.s, d.l; {
+	case l.event.Step == names.Restart:
+		return s.commit
+	case l.event.Step != names.Snapshot, !l.has(names.Index), s.lastSnapshot > s.commit, l.text(names.Log) == "":
+	case s.role == spec.Leader && s.firstOwn != 0, d.holds(conventions.Writes):
+		return s.end
+	case s.hasFrom(s.term, s.commit):
+		return s.writes.reach
+	}
+	return 0
 }
 
 // guessLogAfterSnapshot takes a list without indexes to begin after its snapshot. That is sure if a server's first snapshot leaves the end where it was.

@@ -10,35 +10,6 @@ import (
 
 // A handler that logs its request at its end has logged the commit before. This file tells that from a commit that no leader has allowed.
 
-// followEarlyCommit allows that a follower commits or applies entries before the line of the request that lets it, unless that action has
-// followed such a line elsewhere. The machine then infers the request, and its line must follow. c is the state on the current one.
-func (d *decoder) followEarlyCommit(c spec.State) {
-	s, u, index := d.s, d.use, c.CommitIndex
-	if step := d.l.event.Step; step == names.AdvanceCommit || step == names.Apply {
-		index = max(index, d.position(names.Index))
-	} else if step != names.Persist {
-		return
-	}
-	if index <= s.commit || !d.holds(conventions.Requests) || !d.isAction() || !d.c.isReadFromStart {
-		return
-	}
-	defaultTerm(&c, s.term)
-	switch leader := d.leaderOf(c.CurrentTerm); {
-	case leader == nil, u.commitsFirst == spec.Fails, index > d.shared().committed:
-	case index <= s.told.allowed:
-		u.commitsFirst = spec.Fails
-	case d.showsLogEnd() && d.takesEntriesUnasked(c):
-		d.awaitCommit(index)
-	case index <= s.told.commit && u.commitsFirst == spec.Unknown: // it may have taken leaderCommit beyond the entries of that request
-	default:
-		u.commitsFirst = spec.Holds
-		needsEntries := index > max(s.end, s.writes.reach) || index > leader.inherited && !s.hasFrom(c.CurrentTerm, index)
-		if needsEntries || d.holds(conventions.CommitRequests) {
-			d.awaitCommit(index)
-		}
-	}
-}
-
 // told is what the lines of its requests have told a follower.
 type told struct {
 	commit  uint64 // the highest leaderCommit
@@ -46,20 +17,77 @@ type told struct {
 	awaited uint64 // the index that it has committed before such a line
 }
 
-func (d *decoder) awaitCommit(index uint64) {
-	d.hidesRequests()
-	d.s.told.awaited = index
-	d.raise(d.ownAction("early commit"), fmt.Sprintf("%s commits entry %d, and neither an earlier request nor its next one lets it", d.c.NameOf(d.s.id), index))
-}
-
-// noteTold takes a request that the current server has not refused.
-func (d *decoder) noteTold(m spec.Message) {
-	t, allowed := &d.s.told, m.Commit
+// take takes a request that the follower has not refused.
+func (t *told) take(m spec.Message) {
+	allowed := m.Commit
 	if m.Type == spec.AppendEntriesRequest {
 		allowed = min(allowed, m.LogIndex+m.Entries)
 	}
-	if t.awaited != 0 && allowed >= t.awaited {
-		conventions.Settle(&d.c.Recording, d.ownAction("early commit"))
+	t.commit, t.allowed = max(t.commit, m.Commit), max(t.allowed, allowed)
+}
+
+// withholdsCommit reports whether the current line has such a commit, and then awaits the request. The machine can thus check that against the
+// log before it. An Apply cannot wait, so there the machine must infer the request.
+func (d *decoder) withholdsCommit() bool {
+	s, step := d.s, d.l.event.Step
+	if step != names.AdvanceCommit && step != names.Apply && step != names.Persist || !d.holds(conventions.Requests) || !d.isAction() {
+		return false
 	}
-	*t = told{commit: max(t.commit, m.Commit), allowed: max(t.allowed, allowed)}
+	c := d.localState()
+	defaultTerm(&c, d.termOnLine())
+	index := max(c.CommitIndex, s.told.awaited)
+	if step != names.Persist {
+		index = max(index, d.position(names.Index))
+	}
+	if !d.commitsEarly(c, index) {
+		return false
+	}
+	conventions.Settle(&d.c.Recording, d.earlyCommit())
+	s.told.awaited = index
+	d.raise(d.earlyCommit(), fmt.Sprintf("%s commits entry %d, and neither an earlier request nor its next one lets it", d.c.NameOf(s.id), index))
+	if step != names.Apply {
+		return true
+	}
+	if d.learn(conventions.CommitRequests, false); d.needsEntries(c, index) {
+		d.hidesRequests()
+	}
+	return false
+}
+
+// earlyCommit names that doubt.
+func (d *decoder) earlyCommit() string { return d.ownAction(fmt.Sprint("commit ", d.s.told.awaited)) }
+
+// commitsEarly reports whether a follower in the state c needs a request that has had no line yet, to commit an index. It learns the habit of the action.
+func (d *decoder) commitsEarly(c spec.State, index uint64) bool {
+	s, u := d.s, d.use
+	switch {
+	case index <= s.commit, index > d.shared().committed, !d.c.isReadFromStart, !d.mayTakeRequest(c):
+	case s.told.awaited != 0, d.showsLogEnd() && d.takesEntriesUnasked(c):
+		return d.copiesLeader(c)
+	case u.commitsFirst == spec.Fails:
+	case index <= s.told.allowed:
+		u.commitsFirst = spec.Fails
+	case index <= s.told.commit && u.commitsFirst == spec.Unknown: // it may have taken leaderCommit beyond the entries of that request
+	default:
+		u.commitsFirst = spec.Holds
+		return (d.needsEntries(c, index) || d.holds(conventions.CommitRequests)) && d.copiesLeader(c)
+	}
+	return false
+}
+
+// needsEntries reports whether that request must bring entries too.
+func (d *decoder) needsEntries(c spec.State, index uint64) bool {
+	s := d.s
+	isOfLeader := index > d.leaderOf(c.CurrentTerm).inherited
+	return index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index) || d.showsLogEnd() && d.takesEntriesUnasked(c)
+}
+
+// endCommit adds the awaited commit after the line of a message, if that allows it.
+func (d *decoder) endCommit() {
+	t := &d.s.told
+	if t.awaited != 0 && t.awaited <= t.allowed {
+		conventions.Settle(&d.c.Recording, d.earlyCommit())
+		d.record(spec.Observe, spec.State{Has: spec.HasCommit, CommitIndex: max(t.awaited, d.s.commit)})
+	}
+	t.awaited = 0
 }

@@ -34,15 +34,22 @@ func (d *decoder) awaitRequest() {
 	d.await(writing, "changes its log, and no request or entry follows that explains it")
 }
 
-// endWriteAtCrash gives the machine a write whose request has lost its line in a crash.
+// endWriteAtCrash gives the machine a write or a commit whose request has lost its line in a crash.
 func (d *decoder) endWriteAtCrash() {
-	u := d.s.unfinished
-	if u.kind != writing || d.l.event.Step.Topic() != names.OfProcess || !d.isAction() {
+	s, u := d.s, d.s.unfinished
+	if u.kind != writing && s.told.awaited == 0 || d.l.event.Step.Topic() != names.OfProcess || !d.isAction() {
 		return
 	}
 	d.hidesRequests()
-	d.record(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasLastIndex, CurrentTerm: u.term, LastIndex: u.end})
-	d.finish(true)
+	if u.kind == writing {
+		d.record(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasLastIndex, CurrentTerm: u.term, LastIndex: u.end})
+		d.finish(true)
+	} else { // that request may have brought entries
+		a := d.add(spec.Observe)
+		a.Flags, a.Entries = spec.Tentative, append(a.Entries, spec.Entry{})
+	}
+	s.told.allowed = max(s.told.allowed, s.told.awaited)
+	d.endCommit()
 }
 
 // followWrite is [decoder.followUnfinished] for a line without a whole state.
@@ -92,11 +99,16 @@ func (d *decoder) keepsLog() bool {
 	return d.endOnLine() == d.s.end && cmp.Or(d.localState().LastTerm, d.s.endTerm) == d.s.endTerm
 }
 
-// isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
-func (d *decoder) isWriting(c spec.State) bool {
+// mayTakeRequest reports whether the role, the term and the vote in c fit a server that handles the request of a known leader.
+func (d *decoder) mayTakeRequest(c spec.State) bool {
 	s := d.s
 	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(c, spec.HasVote)) || c.CurrentTerm > s.term && c.VotedFor == spec.Nil
-	if c.Role > spec.Follower || !keepsVote || !d.showsLogEnd() || d.keepsLog() || d.leaderOf(c.CurrentTerm) == nil {
+	return c.Role <= spec.Follower && keepsVote && d.leaderOf(c.CurrentTerm) != nil
+}
+
+// isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
+func (d *decoder) isWriting(c spec.State) bool {
+	if !d.mayTakeRequest(c) || !d.showsLogEnd() || d.keepsLog() {
 		return false
 	}
 	isStored := d.l.event.Step == names.Persist && d.holds(conventions.Requests) && d.takesEntriesUnasked(c)
@@ -142,6 +154,6 @@ func (d *decoder) copiesLeader(c spec.State) bool {
 		original, isListed := leader.entryAt(e.Index)
 		return isListed && original != e
 	}
-	fitsCommit := !has(c, spec.HasCommit) || c.CommitIndex >= d.s.commit && c.CommitIndex <= min(d.endOnLine(), d.shared().committed)
+	fitsCommit := !has(c, spec.HasCommit) || c.CommitIndex >= d.s.commit && c.CommitIndex <= d.shared().committed && (c.CommitIndex <= d.endOnLine() || !d.showsLogEnd())
 	return fitsCommit && c.LastTerm <= cmp.Or(leader.endTerm, c.CurrentTerm) && !(isPlaced && slices.ContainsFunc(log, differs))
 }

@@ -13,7 +13,7 @@ import (
 
 // hasWholeState reports whether a line has such a state.
 func (l *line) hasWholeState() bool {
-	if !l.has(names.Commit) || l.role == spec.UnknownRole {
+	if !l.has(names.Commit) || !l.hasTerm() || l.role == spec.UnknownRole {
 		return false
 	}
 	hasEnd := l.has(names.Term) && !l.has(names.OwnTerm) && l.hasAny(names.OwnLastIndex, names.LastIndex) // a recording has that only beside "term"

@@ -14,6 +14,7 @@ import (
 // compacts notes a snapshot. From then on, a length is no index, and a state machine may skip entries.
 func (d *decoder) compacts() {
 	d.hidesRequests()
+	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
 	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
 	d.learn(conventions.Compaction, true)
 	d.learn(conventions.AppliesEveryEntry, false)
@@ -76,18 +77,32 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	isAhead := index > max(s.lastApply, s.lastSnapshot) && (isUncommitted || skipsCommands) && c.Role <= spec.Follower
 	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
-	if !exists || d.leaderOf(term) == nil || !isAhead || lags(names.Commit) || lags(names.Applied) {
+	switch {
+	case !exists, d.leaderOf(term) == nil, !isAhead:
+		return false
+	case (d.c.logsEarly || d.actionsPrecede()) && (lags(names.Commit) || lags(names.Applied)), lags(names.OwnLastIndex): // the line has the state before the load
+		d.readLog(&c)
+		d.observeBefore(&c, logEnd|spec.HasCommit)
+		c.LastIndex, c.LastTerm = 0, 0
+	case lags(names.Commit), lags(names.Applied):
 		return false
 	}
-	if !isUncommitted && !l.has(names.Applied) { // it may as well have taken one too early
+	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
 			d.c.NameOf(s.id), index, s.lastApply))
 	}
+	defaultTerm(&c, term)
+	d.addLoad(c, index)
+	return true
+}
+
+// addLoad adds the state of a server that has loaded a snapshot up to an index. c is what its line shows of that.
+func (d *decoder) addLoad(c spec.State, index uint64) {
+	l, s := d.l, d.s
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
 	}
 	last := spec.Entry{Index: index, Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
-	defaultTerm(&c, term)
 	setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
 	isBehind := max(s.end, s.longest, s.writes.reach) < index && s.writes.unansweredIn == 0
 	if d.readLog(&c); isBehind && !has(c, spec.HasLastIndex) { // the snapshot is then its whole log
@@ -99,7 +114,6 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 		d.takesEntries(c, nil) // the step InstallSnapshot would leave its log and its voters open
 	}
 	d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
-	return true
 }
 
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
