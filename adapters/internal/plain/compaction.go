@@ -73,7 +73,7 @@ func (d *decoder) followCompaction() {
 		return
 	}
 	mayHaveLostEnd := strings.HasPrefix(s.logText, strings.TrimSuffix(l.text(names.Log), "]"))
-	if mayHaveLostEnd && (restarts || d.isWriting(d.localState())) {
+	if c := d.localState(); mayHaveLostEnd && (restarts || d.isWriting(c) || s.hasLeft(c)) {
 		return
 	}
 	l.setText(names.Log, "")
