@@ -78,7 +78,8 @@ func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, nam
 // noteRecording looks for a line that fits only a recording, until the input turns out to have events.
 func (r *reader) noteRecording(l *line, text []byte) {
 	if isStep := l.shape != ofHeader && l.shape != ofOther; isStep && !r.hasBegun {
-		r.hasBegun, r.beginsWithLog = true, l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "0.term").Uint() > 0
+		r.beginsWithLog = l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "0.term").Uint() > 0
+		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
 	}
 	switch {
 	case r.keepsStates, r.areEvents[ofState]:

@@ -56,6 +56,17 @@ func (l *line) listsIndexes() bool { return gjson.Get(l.text(names.Log), "0.inde
 
 func (l *line) lengthOfList() uint64 { return gjson.Get(l.text(names.Log), "#").Uint() }
 
+// precedesLoad reports whether a follower's Persist has the commit index of another server's snapshot, beside a list without a place. The machine
+// could not explain that before the line of the Snapshot.
+func (d *decoder) precedesLoad() bool {
+	if d.l.event.Step != names.Persist || !d.l.has(names.Log) || d.showsLogEnd() {
+		return false
+	}
+	c := d.localState()
+	_, exists := d.recall(subject{kind: snapshotAt, index: c.CommitIndex})
+	return exists && c.CommitIndex > d.s.commit && d.mayTakeRequest(c)
+}
+
 // followCompaction drops a list that has lost only committed entries at its beginning, before the line of its Snapshot. A program stores
 // that list first, and a crash may then take the line.
 func (d *decoder) followCompaction() {

@@ -82,12 +82,15 @@ func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	return index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index) || d.showsLogEnd() && d.takesEntriesUnasked(c)
 }
 
-// endCommit adds the awaited commit after the line of a message, if that allows it.
+// endCommit adds the awaited commit after the line of a message. The doubt stays unless that allows it.
 func (d *decoder) endCommit() {
 	t := &d.s.told
-	if t.awaited != 0 && t.awaited <= t.allowed {
-		conventions.Settle(&d.c.Recording, d.earlyCommit())
-		d.record(spec.Observe, spec.State{Has: spec.HasCommit, CommitIndex: max(t.awaited, d.s.commit)})
+	if t.awaited == 0 {
+		return
 	}
+	if t.awaited <= t.allowed {
+		conventions.Settle(&d.c.Recording, d.earlyCommit())
+	}
+	d.record(spec.Observe, spec.State{Has: spec.HasCommit, CommitIndex: max(t.awaited, d.s.commit)})
 	t.awaited = 0
 }

@@ -52,6 +52,14 @@ func (d *decoder) endWriteAtCrash() {
 	d.endCommit()
 }
 
+// testTruncation keeps the doubt about a truncation, if the entries of its request bring the very one with which the log has ended.
+func (s *server) testTruncation(entries []spec.Entry) {
+	wasLast := func(e spec.Entry) bool { return e.Index == s.end && e.Term == s.endTerm && e.Term != 0 }
+	if u := &s.unfinished; u.kind == writing && u.end < s.end && slices.ContainsFunc(entries, wasLast) {
+		u.isFinal = true
+	}
+}
+
 // followWrite is [decoder.followUnfinished] for a line without a whole state.
 func (d *decoder) followWrite() {
 	s, u := d.s, d.s.unfinished

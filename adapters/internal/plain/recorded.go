@@ -118,6 +118,9 @@ func (d *decoder) followRecordedState() {
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
+	if restarts {
+		d.testAppendedEntries(was)
+	}
 	if d.showsSnapshot() {
 		d.followSnapshot(was)
 	}
@@ -164,6 +167,15 @@ func (d *decoder) followHeldEntries(was uint64) {
 	}
 	if s.end < was {
 		d.raise("lost entry", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log has lost that entry", d.c.NameOf(s.id), was, s.term))
+	}
+}
+
+// testAppendedEntries doubts a follower that restarts with a shorter log, if only its states can show what it has stored and acknowledged.
+func (d *decoder) testAppendedEntries(was recordedState) {
+	s := d.s
+	showsOnlyWrites := d.holds(conventions.Writes) && !d.c.hasSent(spec.AppendEntriesResponse) && d.uses["Persist"] == nil
+	if showsOnlyWrites && s.end < was.end && s.led < was.endTerm {
+		d.raise("lost entry", fmt.Sprintf("%s restarts without entry %d, which its last state shows", d.c.NameOf(s.id), was.end))
 	}
 }
 

@@ -116,6 +116,18 @@ func (d *decoder) addLoad(c spec.State, index uint64) {
 	d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
 }
 
+// testEarlierSnapshots doubts those that cover the first applied command. The machine could not know then that such commands have lines.
+func (d *decoder) testEarlierSnapshots(index uint64) {
+	if !d.c.Conventions.Denies(conventions.Applies) || !d.l.hasCommand() || !d.knowsOrder() {
+		return
+	}
+	for _, s := range d.c.servers {
+		if s.lastSnapshot >= index {
+			d.raise("early snapshot", fmt.Sprintf("%s has taken a snapshot up to %d before any server has applied entry %d", d.c.NameOf(s.id), s.lastSnapshot, index))
+		}
+	}
+}
+
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
 func (d *decoder) passesSnapshot() {
 	l := d.l
