@@ -98,6 +98,13 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 	}
 }
 
+// takeLogBeforeCopy reads the log in the state c of an Append, in a program whose other actions precede their steps.
+func (d *decoder) takeLogBeforeCopy(c *spec.State, last spec.Entry) {
+	if d.readLog(c); has(*c, spec.HasLastIndex) && d.misses(*c, last) {
+		d.observeBefore(c, logEnd)
+	}
+}
+
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
 func (d *decoder) takeLogOfRequest(c *spec.State) {
 	if d.readLog(c); !has(*c, spec.HasLastIndex) || d.l.isAfterStep() {

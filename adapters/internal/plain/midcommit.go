@@ -62,7 +62,7 @@ func (d *decoder) commitsEarly(c spec.State, index uint64) bool {
 	s, u := d.s, d.use
 	switch {
 	case index <= s.commit, index > d.shared().committed, !d.c.isReadFromStart, !d.mayTakeRequest(c):
-	case s.told.awaited != 0, d.showsLogEnd() && d.takesEntriesUnasked(c):
+	case s.told.awaited != 0, s.unfinished.kind == writing, d.showsLogEnd() && d.takesEntriesUnasked(c):
 		return d.copiesLeader(c)
 	case u.commitsFirst == spec.Fails:
 	case index <= s.told.allowed:

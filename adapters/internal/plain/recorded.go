@@ -52,6 +52,7 @@ type recordedState struct {
 	snapshot     spec.Entry // its last one
 	end, endTerm uint64     // of its log
 	hasRequest   bool       // of a leader, whose entries it may have written since
+	persisted    uint64     // the part of its log that a Persist has shown
 	held         uint64     // the highest index that it has both acknowledged in that term and shown in its log
 }
 
@@ -118,7 +119,10 @@ func (d *decoder) followRecordedState() {
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
-	if restarts {
+	if s.recorded.persisted = min(was.persisted, s.end); l.event.Step == names.Persist {
+		s.recorded.persisted = s.end
+	}
+	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
 	}
 	if d.showsSnapshot() {
@@ -147,7 +151,7 @@ func (d *decoder) followRecordedVote(was spec.ID) {
 // testVoteHasCandidate doubts a new vote for a server that has not campaigned in this term. The machine would assume a request without a line.
 func (d *decoder) testVoteHasCandidate(candidate *server) {
 	s := d.s
-	showsElections := d.c.WholeRun && d.c.Counted && !d.c.logsEarly
+	showsElections := d.c.WholeRun && d.c.Counted && d.c.isReadFromStart && !d.c.logsEarly
 	if showsElections && candidate != s && candidate.stood < s.term && !candidate.timedOut {
 		d.raise(candidacy(candidate, s.term), fmt.Sprintf("%s votes for %s in term %d, in which no line shows it as a candidate",
 			d.c.NameOf(s.id), d.c.NameOf(candidate.id), s.term))
@@ -173,9 +177,10 @@ func (d *decoder) followHeldEntries(was uint64) {
 // testAppendedEntries doubts a follower that restarts with a shorter log, if only its states can show what it has stored and acknowledged.
 func (d *decoder) testAppendedEntries(was recordedState) {
 	s := d.s
-	showsOnlyWrites := d.holds(conventions.Writes) && !d.c.hasSent(spec.AppendEntriesResponse) && d.uses["Persist"] == nil
-	if showsOnlyWrites && s.end < was.end && s.led < was.endTerm {
-		d.raise("lost entry", fmt.Sprintf("%s restarts without entry %d, which its last state shows", d.c.NameOf(s.id), was.end))
+	showsOnlyWrites := d.holds(conventions.Writes) && !d.c.hasSent(spec.AppendEntriesResponse)
+	isStored := d.uses["Persist"] == nil || s.end < was.persisted
+	if showsOnlyWrites && isStored && s.end < was.end && s.led < was.endTerm {
+		d.raise("lost entry", fmt.Sprintf("%s has lost entry %d, which its last state shows", d.c.NameOf(s.id), was.end))
 	}
 }
 
