@@ -80,7 +80,7 @@ func (d *decoder) followCompaction() {
 	if d.holds(conventions.Compaction) { // it may load the snapshot of another server
 		covered = d.shared().committed
 	}
-	if length >= was || was-length > covered || !strings.HasSuffix(s.logText, l.text(names.Log)[1:]) || l.listsIndexes() {
+	if length >= was || was-length > covered || !strings.HasSuffix(s.logText, strings.TrimPrefix(l.text(names.Log), "[")) || l.listsIndexes() {
 		return
 	}
 	mayHaveLostEnd := strings.HasPrefix(s.logText, strings.TrimSuffix(l.text(names.Log), "]"))

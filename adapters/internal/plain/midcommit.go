@@ -36,7 +36,7 @@ func (d *decoder) withholdsCommit() bool {
 	c := d.localState()
 	defaultTerm(&c, d.termOnLine())
 	index := max(c.CommitIndex, s.told.awaited)
-	if step != names.Persist {
+	if step != names.Persist && d.l.has(names.Index) {
 		index = max(index, d.position(names.Index))
 	}
 	if !d.commitsEarly(c, index) {

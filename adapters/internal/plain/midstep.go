@@ -115,7 +115,7 @@ func (d *decoder) finish(hasEnded bool) {
 // endsStep reports whether the current line shows the result of the unfinished step.
 func (d *decoder) endsStep(was recordedState) bool {
 	s, u, step := d.s, d.s.unfinished, d.l.event.Step
-	keepsTerm := d.termOnLine() == u.term
+	keepsTerm := d.l.recordedTerm() == u.term
 	switch u.kind {
 	case storing:
 		return step == names.Timeout || keepsTerm

@@ -66,6 +66,7 @@ func (d *decoder) beginRecordedState() {
 		l.setText(names.Log, "[]")
 	}
 	d.doubtMajority()
+	d.confirmEarlyAppend()
 	if was.hasLabel {
 		d.completeLabel()
 	}

@@ -30,7 +30,7 @@ func (d *decoder) allowLoading() {
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
 func (d *decoder) takesSnapshot(c spec.State) {
 	l := d.l
-	endsAtFirstEntry := l.has(names.Index) && d.holds(conventions.IndexesFromZero) && l.isZero(names.Index)
+	endsAtFirstEntry := d.holds(conventions.IndexesFromZero) && l.isZero(names.Index)
 	if l.isState() && !endsAtFirstEntry && l.number[l.first(names.SnapshotIndex, names.Index)] == 0 && !d.showsSnapshot() { // a snapshot of the variables
 		d.observe(c)
 		return
