@@ -72,7 +72,9 @@ func (d *decoder) precedesLoad() bool {
 func (d *decoder) followCompaction() {
 	l, s := d.l, d.s
 	restarts := l.event.Step == names.Restart && d.holds(conventions.Compaction)
-	if l.event.Step != names.Persist && !restarts || !l.has(names.Log) || l.has(names.SnapshotIndex) || s.hasCompacted || !l.namesAction() {
+	showsDisk := (l.event.Step == names.Persist || restarts) && l.namesAction()
+	mayHideFirstSnapshot := l.has(names.Log) && !l.has(names.SnapshotIndex) && !s.hasCompacted
+	if !showsDisk || !mayHideFirstSnapshot {
 		return
 	}
 	length, was := l.lengthOfList(), uint64(len(s.log))
@@ -120,7 +122,9 @@ func (d *decoder) mustKeep() uint64 {
 // guessLogAfterSnapshot takes a list without indexes to begin after its snapshot. That is sure if a server's first snapshot leaves the end where it was.
 func (d *decoder) guessLogAfterSnapshot(base uint64, length int) {
 	was := d.s.log
-	if isFirst := len(was) > 0 && was[0].Index == 1; isFirst && (d.isRecorded() || d.isAction()) && base+uint64(length) == uint64(len(was)) {
+	isFirst := len(was) > 0 && was[0].Index == 1
+	keepsEnd := base+uint64(length) == uint64(len(was))
+	if isFirst && keepsEnd && (d.isRecorded() || d.isAction()) {
 		d.suppose(conventions.LogAfterSnapshot, true)
 	}
 	if length > 0 && !d.holds(conventions.LogAfterSnapshot) {

@@ -30,7 +30,8 @@ func (t *told) take(m spec.Message) {
 // log before it. An Apply cannot wait, so there the machine must infer the request.
 func (d *decoder) withholdsCommit() bool {
 	s, step := d.s, d.l.event.Step
-	if step != names.AdvanceCommit && step != names.Apply && step != names.Persist || !d.holds(conventions.Requests) || !d.isAction() {
+	mayShowCommit := step == names.AdvanceCommit || step == names.Apply || step == names.Persist
+	if !mayShowCommit || !d.holds(conventions.Requests) || !d.isAction() {
 		return false
 	}
 	c := d.localState()
@@ -79,7 +80,8 @@ func (d *decoder) commitsEarly(c spec.State, index uint64) bool {
 func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	s := d.s
 	isOfLeader := index > d.leaderOf(c.CurrentTerm).inherited
-	return index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index) || d.showsLogEnd() && d.takesEntriesUnasked(c)
+	lacksEntry := index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index)
+	return lacksEntry || d.showsLogEnd() && d.takesEntriesUnasked(c)
 }
 
 // endCommit adds the awaited commit after the line of a message. The doubt stays unless that allows it.

@@ -15,7 +15,9 @@ import (
 // withholdsWrite is [decoder.withholdsState] for the actions Truncate and Persist, which need show no more than the end of the log.
 func (d *decoder) withholdsWrite() bool {
 	l, s := d.l, d.s
-	if l.event.Step != names.Truncate && l.event.Step != names.Persist || !d.isAction() || s.hasStopped || s.request.Entries > 0 {
+	changesDisk := l.event.Step == names.Truncate || l.event.Step == names.Persist
+	followsRequest := s.request.Entries > 0 // the machine has had that
+	if !changesDisk || !d.isAction() || s.hasStopped || followsRequest {
 		return false
 	}
 	if !d.holds(conventions.Requests) { // the machine infers the request
@@ -82,7 +84,8 @@ func (d *decoder) followWrite() {
 // writesUpTo reports whether the current line appends or accepts entries, up to an index at least.
 func (d *decoder) writesUpTo(index uint64) bool {
 	step, w := d.l.event.Step, d.s.writes
-	return step == names.Append && d.s.end >= index || step == names.AppendEntries && w.term == d.s.term && w.reach >= index
+	accepts := step == names.AppendEntries && w.term == d.s.term && w.reach >= index
+	return accepts || step == names.Append && d.s.end >= index
 }
 
 // showsLogEnd reports whether [decoder.endOnLine] is known.
@@ -110,8 +113,9 @@ func (d *decoder) keepsLog() bool {
 // mayTakeRequest reports whether the role, the term and the vote in c fit a server that handles the request of a known leader.
 func (d *decoder) mayTakeRequest(c spec.State) bool {
 	s := d.s
-	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(c, spec.HasVote)) || c.CurrentTerm > s.term && c.VotedFor == spec.Nil
-	return c.Role <= spec.Follower && keepsVote && d.leaderOf(c.CurrentTerm) != nil
+	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(c, spec.HasVote))
+	entersTerm := c.CurrentTerm > s.term && c.VotedFor == spec.Nil
+	return c.Role <= spec.Follower && (keepsVote || entersTerm) && d.leaderOf(c.CurrentTerm) != nil
 }
 
 // isWriting reports whether a follower in the state c has stored its leader's entries, or has made room for them, before the line of their request.
@@ -162,6 +166,7 @@ func (d *decoder) copiesLeader(c spec.State) bool {
 		original, isListed := leader.entryAt(e.Index)
 		return isListed && original != e
 	}
-	fitsCommit := !has(c, spec.HasCommit) || c.CommitIndex >= d.s.commit && c.CommitIndex <= d.shared().committed && (c.CommitIndex <= d.endOnLine() || !d.showsLogEnd())
+	mayBeTold := c.CommitIndex >= d.s.commit && c.CommitIndex <= d.shared().committed
+	fitsCommit := !has(c, spec.HasCommit) || mayBeTold && (c.CommitIndex <= d.endOnLine() || !d.showsLogEnd())
 	return fitsCommit && c.LastTerm <= cmp.Or(leader.endTerm, c.CurrentTerm) && !(isPlaced && slices.ContainsFunc(log, differs))
 }
