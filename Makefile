@@ -231,7 +231,7 @@ bench-guard: build ## fail if a row of the benchmark is slower by half than in t
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@$(BENCH)
 	@go run ./internal/dev/bench/histories
-	@go test ./adapters/internal/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1
+	@go test ./adapters/internal/plain/plaintest -run '^$$' -bench AgainstNative -cpu 1 -benchtime 10x
 	@go test ./docs/internal/hooks -run '^$$' -bench Hooks -cpu 1 -libraries
 	@go test ./ingest/observer -run '^$$' -bench Poll
 	@go run -C internal/dev/lab ./databases

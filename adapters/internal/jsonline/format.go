@@ -69,6 +69,18 @@ func (f *Format[E]) Parse(text string) *Object[E] {
 	return &p.object
 }
 
+// Items calls each with the items of a valid array. e is nil if an item is no object, and lasts only for that call.
+// An item that fits a template is scanned once.
+func (f *Format[E]) Items(array string, each func(item string, e *E)) {
+	p := f.parser()
+	defer f.parsers.Put(p)
+	for i := skipSpace(array, 1); i < len(array)-1; {
+		item, e := p.firstItem(array[i:])
+		each(item, e)
+		i = skipSpace(array, skipSpace(array, i+len(item))+1)
+	}
+}
+
 // Of returns the object of a record. It parses the record unless [Format.Ahead] has done so.
 func (f *Format[E]) Of(rec *ingest.Record) *Object[E] {
 	if o, ok := rec.Parsed.(*Object[E]); ok {
@@ -149,15 +161,35 @@ func (p *parser[E]) parse(text string, o *Object[E]) {
 	}
 }
 
+// firstItem reads the valid value with which a text begins. e is nil if that is no object.
+func (p *parser[E]) firstItem(text string) (item string, e *E) {
+	o := &p.object
+	if t, length := p.trie.matchStart(text); t != nil && !ignoreTemplates && p.format.Finish == nil {
+		p.fill(t, &o.Fields)
+		return text[:length], &o.Fields
+	}
+	item = text[:skipValue(text, 0, maxDepth)]
+	if item[0] != '{' {
+		return item, nil
+	}
+	p.parse(item, o)
+	return item, &o.Fields
+}
+
 // fitsTemplate reports whether a line fits one. If so, it fills e, whose holes then point into that line.
 func (p *parser[E]) fitsTemplate(text string, e *E) bool {
 	t := p.trie.match(text)
 	if t == nil || ignoreTemplates {
 		return false
 	}
+	p.fill(t, e)
+	return true
+}
+
+// fill gives e the values of the text that has just matched t.
+func (p *parser[E]) fill(t *template, e *E) {
 	*e = p.structs[t.number]
 	p.trie.fill(t, unsafe.Pointer(e))
-	return true
 }
 
 // parseSlowly reads a line with the adapter's function, and learns its template if it can.

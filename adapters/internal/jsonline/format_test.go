@@ -57,6 +57,27 @@ func TestTemplates(t *testing.T) {
 	})
 }
 
+// TestItems: an item is read alike before and after its template is learned, whatever stands around it.
+func TestItems(t *testing.T) {
+	const array = `[ {"uint":1},{"uint":22} , 3,"]",[{"uint":4}],null,{"uint":5,"text":"},"},{}, {"uint":6}]`
+	f := exampleParser(new(int)).format
+	for _, finish := range []func(*example){nil, nil, func(e *example) { e.Word = "finished" }} {
+		f.Finish = finish
+		want := gjson.Parse(array).Array()
+		f.Items(array, func(item string, e *example) {
+			require.Equal(t, want[0].Raw, item)
+			require.Equal(t, want[0].IsObject(), e != nil, item)
+			if want = want[1:]; e != nil {
+				require.Equal(t, f.Parse(item).Fields, *e)
+			}
+		})
+		require.Empty(t, want)
+	}
+	for _, empty := range []string{"", "[]", "[ ]"} {
+		f.Items(empty, func(item string, _ *example) { t.Errorf("%q has the item %q", empty, item) })
+	}
+}
+
 // TestFullTrie: lines that never repeat take bounded memory, and do not stop the learning for good.
 func TestFullTrie(t *testing.T) {
 	var calls int

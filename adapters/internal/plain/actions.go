@@ -46,7 +46,7 @@ func (d *decoder) isAction() bool { return d.c.WholeRun && d.l.namesAction() }
 
 // isRoleAction reports whether a line with the state c is read by [roleActions].
 func (d *decoder) isRoleAction(c spec.State) bool {
-	if !d.isAction() || !has(c, spec.HasTerm) {
+	if !d.isAction() || !has(&c, spec.HasTerm) {
 		return false
 	}
 	switch d.l.event.Step {
@@ -167,7 +167,7 @@ func (d *decoder) handlesRequest(x exchange) {
 	case spec.Holds:
 		d.testMatch(c)
 		d.agree(x, c)
-		if has(c, spec.HasVote) && c.VotedFor != s.vote { // it has not kept the vote that it has granted
+		if has(&c, spec.HasVote) && c.VotedFor != s.vote { // it has not kept the vote that it has granted
 			d.record(spec.Observe, c)
 		}
 	case spec.Fails:

@@ -34,13 +34,13 @@ func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
 	if x.result == spec.Fails || x.request != spec.AppendEntriesRequest || d.use.followsWrite() {
 		return
 	}
-	if d.readLog(c); !has(*c, spec.HasLastIndex) {
+	if d.readLog(c); !has(c, spec.HasLastIndex) {
 		return
 	}
 	m, entries := d.request(x.request, x.peer.id, d.s.id)
 	shown, last := *c, d.lastAccepted(m, entries)
 	isOverstated := m.Has&spec.MsgLogIndex != 0 && m.Has&spec.MsgEntries != 0 && last.Index > max(m.LogIndex+m.Entries, shown.LastIndex)
-	hasFutureEntry := has(shown, spec.HasTerm) && shown.LastTerm > max(shown.CurrentTerm, m.Term)
+	hasFutureEntry := has(&shown, spec.HasTerm) && shown.LastTerm > max(shown.CurrentTerm, m.Term)
 	if isOverstated || hasFutureEntry || lacks(shown, spec.Entry{Index: m.LogIndex, Term: m.LogTerm}) { // that is a fault before the step as well
 		return
 	}
@@ -103,7 +103,7 @@ const earlyAppend = "early append"
 // takeLogBeforeCopy reads the log in the state c of a follower's Append. It may lack the last new entry, unless an earlier line of that action has had its own.
 func (d *decoder) takeLogBeforeCopy(c *spec.State, last spec.Entry) {
 	s, u := d.s, d.use
-	if d.readLog(c); !has(*c, spec.HasLastIndex) || u.showsAfter&spec.HasLastIndex != 0 || d.l.isAfterStep() {
+	if d.readLog(c); !has(c, spec.HasLastIndex) || u.showsAfter&spec.HasLastIndex != 0 || d.l.isAfterStep() {
 		return
 	}
 	if !d.misses(*c, last) {
@@ -134,7 +134,7 @@ func (d *decoder) confirmEarlyAppend() {
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
 func (d *decoder) takeLogOfRequest(c *spec.State) {
-	if d.readLog(c); !has(*c, spec.HasLastIndex) || d.l.isAfterStep() {
+	if d.readLog(c); !has(c, spec.HasLastIndex) || d.l.isAfterStep() {
 		return
 	}
 	if c.LastIndex == d.s.end {
@@ -167,7 +167,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
-	case !has(c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
+	case !has(&c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
 		return false
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore && d.c.earlyHandler == "": // handlers show their effects
 		return false
@@ -209,7 +209,7 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 	}
 	switch shown := *c; {
 	case x.request == spec.RequestVoteRequest:
-		if shown = d.state(); has(shown, spec.HasVote) && shown.VotedFor == spec.Nil {
+		if shown = d.state(); has(&shown, spec.HasVote) && shown.VotedFor == spec.Nil {
 			d.c.earlyHandler = cmp.Or(d.c.earlyHandler, d.l.title)
 		}
 	case d.mayPrecedeWrite() && d.isWholeMessage(x):
@@ -219,7 +219,7 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 			c.Role = spec.Follower
 		}
 	case x.request == spec.AppendEntriesRequest:
-		if d.readLog(&shown); has(shown, spec.HasLastIndex) {
+		if d.readLog(&shown); has(&shown, spec.HasLastIndex) {
 			d.learnLateLog(shown, d.lastAccepted(d.request(x.request, x.peer.id, d.s.id)))
 		}
 	}
@@ -261,7 +261,7 @@ func (d *decoder) testUnwritten(c spec.State) {
 	switch {
 	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
 		s.unwritten = acknowledgement{}
-	case !beginsStep || !has(c, spec.HasLastIndex):
+	case !beginsStep || !has(&c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it
 		s.unwritten = acknowledgement{}
 	case d.isNeverWritten(c, isLaterTerm):

@@ -69,10 +69,10 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	d.c.showsAfter |= u.showsAfter
 	d.excuse(&c, early)
-	if has(effect, spec.HasTerm) {
+	if has(&effect, spec.HasTerm) {
 		defaultTerm(&c, effect.CurrentTerm)
 	}
-	if has(effect, spec.HasRole) {
+	if has(&effect, spec.HasRole) {
 		setRole(&c, cmp.Or(c.Role, effect.Role))
 	}
 	return c
@@ -293,7 +293,7 @@ func (d *decoder) confirmEffect(c spec.State) {
 	early := &d.s.early
 	switch {
 	case early.Has == 0 || d.hasEarlyValues:
-	case early.Has&^logEnd == 0 && !has(c, spec.HasLastIndex): // a new term alone says nothing about the log
+	case early.Has&^logEnd == 0 && !has(&c, spec.HasLastIndex): // a new term alone says nothing about the log
 	case c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) != 0:
 		if !d.hasSameEffect(early) {
 			conventions.Settle(&d.c.Recording, early.title)
@@ -313,7 +313,7 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 	case names.Restart:
 		return true
 	case names.UpdateTerm:
-		return has(early.State, spec.HasTerm) && d.c.updatesFirst
+		return has(&early.State, spec.HasTerm) && d.c.updatesFirst
 	case names.BecomeLeader:
 		return d.l.title == early.title
 	case names.Timeout: // it may still have been a candidate

@@ -26,7 +26,7 @@ func (d *decoder) noteFirstTimeout(c spec.State) {
 	if d.isAction() && c.Role == spec.Candidate { // a cluster starts with followers
 		d.use.showsAfter |= spec.HasRole
 	}
-	d.c.first = firstTimeout{title: d.l.title, showsEffect: d.s.hasTerm || c.Role == spec.Candidate, deniesVote: has(c, spec.HasVote) && d.isOwnVoteOpen()}
+	d.c.first = firstTimeout{title: d.l.title, showsEffect: d.s.hasTerm || c.Role == spec.Candidate, deniesVote: has(&c, spec.HasVote) && d.isOwnVoteOpen()}
 }
 
 // isTimeoutOpen reports whether the current Timeout may show that its event comes before the new term, or after it.

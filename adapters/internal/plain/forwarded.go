@@ -13,7 +13,7 @@ import (
 
 // passesRequestOn reports whether a ClientRequest with the state c has reached a server that does not lead, and may have left its log as it was.
 func (d *decoder) passesRequestOn(c spec.State) bool {
-	if d.readLog(&c); c.Role == spec.UnknownRole || c.Role == spec.Leader || !has(c, spec.HasLastIndex) && !d.l.hasNullLog {
+	if d.readLog(&c); c.Role == spec.UnknownRole || c.Role == spec.Leader || !has(&c, spec.HasLastIndex) && !d.l.hasNullLog {
 		return false
 	}
 	s := d.s

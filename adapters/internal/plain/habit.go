@@ -38,7 +38,7 @@ func (d *decoder) showsHabit(t timeoutLine) bool {
 	// In an excerpt, the server may already have been in a term that others have reached.
 	hidesTermBefore := !s.hasTerm || t.CurrentTerm == s.term && !t.keepsTerm
 	mayHaveHadTerm := hidesTermBefore && t.CurrentTerm != 0 && !isNewTerm
-	return !mayHaveHadTerm || has(t.State, spec.HasRole) || d.c.WholeRun || !d.l.namesAction()
+	return !mayHaveHadTerm || has(&t.State, spec.HasRole) || d.c.WholeRun || !d.l.namesAction()
 }
 
 // mayHaveMisreadHabit reports whether a Timeout with the state c may keep its term, although earlier ones were read as elections. It may

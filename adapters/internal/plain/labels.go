@@ -16,6 +16,11 @@ func (d *decoder) isOfRecording() bool { return d.headers != nil || d.recordsAct
 
 // isLabelled reports whether the current line is an event with a whole state in such an input. That state counts, whatever the event means.
 func (d *decoder) isLabelled() bool {
+	return d.l.role != spec.UnknownRole && d.labelsState() // most events have no role, and this much is inlined
+}
+
+// labelsState is [decoder.isLabelled] for a line with a role.
+func (d *decoder) labelsState() bool {
 	l := d.l
 	isOfKafka := l.saysEpoch || d.headers != nil && d.headers.Common.IsKRaft // it has no recordings of states
 	hasOwnTitle := l.title != "" && !l.isMapped

@@ -91,12 +91,12 @@ func (d *decoder) writesUpTo(index uint64) bool {
 // showsLogEnd reports whether [decoder.endOnLine] is known.
 func (d *decoder) showsLogEnd() bool {
 	_, isPlaced := d.baseOfLog()
-	return d.l.has(names.Log) && isPlaced || has(d.state(), spec.HasLastIndex) || d.l.has(names.LastIndex)
+	return d.l.has(names.Log) && isPlaced || d.state().Has&spec.HasLastIndex != 0 || d.l.has(names.LastIndex)
 }
 
 // endOnLine returns where the log on the current line ends.
 func (d *decoder) endOnLine() uint64 {
-	if c := d.localState(); has(c, spec.HasLastIndex) {
+	if c := d.localState(); has(&c, spec.HasLastIndex) {
 		return c.LastIndex
 	}
 	return d.l.highestEnd()
@@ -113,7 +113,7 @@ func (d *decoder) keepsLog() bool {
 // mayTakeRequest reports whether the role, the term and the vote in c fit a server that handles the request of a known leader.
 func (d *decoder) mayTakeRequest(c spec.State) bool {
 	s := d.s
-	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(c, spec.HasVote))
+	keepsVote := c.CurrentTerm == s.term && (c.VotedFor == s.vote || !has(&c, spec.HasVote))
 	entersTerm := c.CurrentTerm > s.term && c.VotedFor == spec.Nil
 	return c.Role <= spec.Follower && (keepsVote || entersTerm) && d.leaderOf(c.CurrentTerm) != nil
 }
@@ -167,6 +167,6 @@ func (d *decoder) copiesLeader(c spec.State) bool {
 		return isListed && original != e
 	}
 	mayBeTold := c.CommitIndex >= d.s.commit && c.CommitIndex <= d.shared().committed
-	fitsCommit := !has(c, spec.HasCommit) || mayBeTold && (c.CommitIndex <= d.endOnLine() || !d.showsLogEnd())
+	fitsCommit := !has(&c, spec.HasCommit) || mayBeTold && (c.CommitIndex <= d.endOnLine() || !d.showsLogEnd())
 	return fitsCommit && c.LastTerm <= cmp.Or(leader.endTerm, c.CurrentTerm) && !(isPlaced && slices.ContainsFunc(log, differs))
 }

@@ -24,7 +24,7 @@ func (d *decoder) followOvertakenRequest(x exchange) {
 	d.readLog(&c)
 	last := d.lastAccepted(d.request(x.request, x.peer.id, s.id))
 	switch {
-	case !has(c, spec.HasLastIndex), !has(c, spec.HasCommit):
+	case !has(&c, spec.HasLastIndex), !has(&c, spec.HasCommit):
 	case !d.misses(c, last):
 		d.c.takesOvertaken = d.c.Complete && c.LastIndex > s.end && d.position(names.PrevIndex) < commit
 	case c.LastIndex == s.end && c.CommitIndex <= commit, d.isRecorded() && !d.c.WholeRun && !s.hasTerm: // an excerpt hides the state before

@@ -62,7 +62,7 @@ func (d *decoder) mayVoteAtOnce() bool { return d.isOwnVoteOpen() || d.holds(con
 // followOwnVote looks for the answer in a step of the current server.
 func (d *decoder) followOwnVote(a *spec.Action) {
 	s, c := d.s, &a.After
-	lacksVote := has(*c, spec.HasVote) && c.VotedFor == spec.Nil
+	lacksVote := has(c, spec.HasVote) && c.VotedFor == spec.Nil
 	if d.l.role >= spec.Candidate && d.l.event.Step != names.Timeout && s.term == s.timeouts.unsureTerm {
 		s.timeouts.unsureTerm = 0
 	}

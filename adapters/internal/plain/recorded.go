@@ -58,10 +58,10 @@ type recordedState struct {
 
 // beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
 func (d *decoder) beginRecordedState() {
-	l, was := d.l, d.s.recorded
 	if !d.isRecorded() {
 		return
 	}
+	l, was := d.l, d.s.recorded
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
 	}
@@ -75,7 +75,7 @@ func (d *decoder) beginRecordedState() {
 	}
 	c := d.recordedVote()
 	precedesStep := was.vote != spec.Nil || c.VotedFor == d.s.id && l.role == spec.Follower && l.grantsVote() // a follower does not vote for itself
-	if precedesStep && c.CurrentTerm == was.term && has(c, spec.HasVote) && c.VotedFor != was.vote {
+	if precedesStep && c.CurrentTerm == was.term && has(&c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
 	}
 }

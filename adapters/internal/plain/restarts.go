@@ -44,7 +44,7 @@ func (d *decoder) starts(c spec.State) {
 	if c.Role == spec.Follower && d.s.role > spec.Follower && c.CurrentTerm == d.s.term && d.s.heard <= d.s.term {
 		d.use.endsRole = true
 	}
-	if has(c, spec.HasCommit) && c.CommitIndex < d.s.commit {
+	if has(&c, spec.HasCommit) && c.CommitIndex < d.s.commit {
 		d.refute(l.title, fmt.Sprintf("has lost its commit index on this line, so %s shows the state after the crash", l.title))
 		d.use.showsAfter |= spec.HasCommit
 	}
@@ -84,9 +84,9 @@ func (d *decoder) showsLoadedState(c spec.State) bool {
 // it may be from before the crash, and that index leaves c. Only such a line, or a known habit, excuses a leader.
 func (d *decoder) restartsInRole(c *spec.State) bool {
 	d.readLog(c)
-	isLeaderWithoutLog := c.Role == spec.Leader && !has(*c, spec.HasLastIndex)
+	isLeaderWithoutLog := c.Role == spec.Leader && !has(c, spec.HasLastIndex)
 	fitsLog := c.CommitIndex <= c.LastIndex || isLeaderWithoutLog // a higher one is a fault before the crash too
-	followsCrash := has(*c, spec.HasCommit) && c.CommitIndex < d.s.commit
+	followsCrash := has(c, spec.HasCommit) && c.CommitIndex < d.s.commit
 	if c.Role == spec.Leader && (followsCrash || c.CurrentTerm > d.s.led) { // before the crash, it has not led that term either
 		return true
 	}
@@ -148,7 +148,7 @@ func (d *decoder) mayRestart(c spec.State) {
 		d.use.precedesTerm = true
 		d.guesses = s.guesses
 		d.step(spec.Observe, c)
-	case s.hasStopped, d.use.precedesTerm && (s.role != spec.Follower || c.Has != 0), has(c, spec.HasTerm) && d.mayHaveLostTerm(c.CurrentTerm):
+	case s.hasStopped, d.use.precedesTerm && (s.role != spec.Follower || c.Has != 0), has(&c, spec.HasTerm) && d.mayHaveLostTerm(c.CurrentTerm):
 		d.restart(c)
 	}
 }

@@ -209,6 +209,9 @@ func (d *decoder) serverMayBeID() bool { return d.l.serverIsID && !d.member }
 
 // resolve returns the name that the mapping gives to a server.
 func (d *decoder) resolve(name string) string {
+	if len(d.mapping.Servers) == 0 { // the lookup costs a call even then
+		return name
+	}
 	if own, ok := d.mapping.Servers[name]; ok {
 		return own
 	}

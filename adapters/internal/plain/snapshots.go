@@ -106,7 +106,7 @@ func (d *decoder) addLoad(c spec.State, index uint64) {
 	last := spec.Entry{Index: index, Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
 	setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
 	isBehind := max(s.end, s.longest, s.writes.reach) < index && s.writes.unansweredIn == 0
-	if d.readLog(&c); isBehind && !has(c, spec.HasLastIndex) { // the snapshot is then its whole log
+	if d.readLog(&c); isBehind && !has(&c, spec.HasLastIndex) { // the snapshot is then its whole log
 		setLastIndex(&c, index)
 	}
 	if s.hasFrom(s.term, index) {

@@ -21,7 +21,7 @@ func setTerm(c *spec.State, term uint64) { c.Has, c.CurrentTerm = c.Has|spec.Has
 
 // defaultTerm gives a state a term, unless it has one.
 func defaultTerm(c *spec.State, term uint64) {
-	if !has(*c, spec.HasTerm) {
+	if !has(c, spec.HasTerm) {
 		setTerm(c, term)
 	}
 }
@@ -32,7 +32,8 @@ func setRole(c *spec.State, r spec.Role) { c.Has, c.Role = c.Has|spec.HasRole, r
 
 func setLastIndex(c *spec.State, index uint64) { c.Has, c.LastIndex = c.Has|spec.HasLastIndex, index }
 
-func has(c spec.State, field spec.StateFields) bool { return c.Has&field != 0 }
+// has takes a pointer, since even an inlined call would copy the whole state.
+func has(c *spec.State, field spec.StateFields) bool { return c.Has&field != 0 }
 
 // forget removes some variables from a state, so that the reference machine does not check them.
 func forget(c *spec.State, fields spec.StateFields) {
@@ -53,11 +54,11 @@ func forget(c *spec.State, fields spec.StateFields) {
 
 // changesTerm reports whether a state has another term than the last line of s.
 func (s *server) changesTerm(c spec.State) bool {
-	return has(c, spec.HasTerm) && c.CurrentTerm != s.term
+	return has(&c, spec.HasTerm) && c.CurrentTerm != s.term
 }
 
 // hasLeft reports whether a state has a term that s has left.
-func (s *server) hasLeft(c spec.State) bool { return has(c, spec.HasTerm) && c.CurrentTerm < s.term }
+func (s *server) hasLeft(c spec.State) bool { return has(&c, spec.HasTerm) && c.CurrentTerm < s.term }
 
 // leads reports whether the last line of s has shown it as the leader of a term.
 func (s *server) leads(term uint64) bool { return s.role == spec.Leader && term == s.term }
@@ -128,7 +129,7 @@ func (d *decoder) showsEnd(c *spec.State, index, term names.Key) {
 
 // showsBareCommit takes a plain commitIndex for the server's own, unless another key has that.
 func (d *decoder) showsBareCommit(c *spec.State) {
-	if d.l.has(names.Commit) && !has(*c, spec.HasCommit) {
+	if d.l.has(names.Commit) && !has(c, spec.HasCommit) {
 		setCommit(c, d.position(names.Commit))
 	}
 }
@@ -219,7 +220,7 @@ func (d *decoder) doubtState(c spec.State) {
 	if c.VotedFor != spec.Nil {
 		d.doubtVote(c.VotedFor, max(c.CurrentTerm, s.term))
 	}
-	commitFalls := has(c, spec.HasCommit) && c.CommitIndex < s.commit && s.role == spec.Leader
+	commitFalls := has(&c, spec.HasCommit) && c.CommitIndex < s.commit && s.role == spec.Leader
 	if commitFalls && d.l.event.Step != names.AdvanceCommit { // it may have been read before the last line was written
 		d.doubtOwnValues()
 	}
@@ -236,8 +237,8 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
 	a.After, d.judged = c, d.judged|c.Has
 	entersTerm := s.changesTerm(c)
-	changesRole := has(c, spec.HasRole) && c.Role != s.role
-	if entersTerm || changesRole || has(c, spec.HasRole) && a.Guesses == nil {
+	changesRole := has(&c, spec.HasRole) && c.Role != s.role
+	if entersTerm || changesRole || has(&c, spec.HasRole) && a.Guesses == nil {
 		s.guesses = a.Guesses
 	}
 	if showsTermOfCampaign := entersTerm && s.stoodBlindly && s.role == spec.Candidate && c.CurrentTerm == s.term+1; showsTermOfCampaign {
@@ -251,19 +252,19 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.role, s.vote, s.timedOut = spec.UnknownRole, spec.Nil, false
 		d.excuseTerm(a)
 	}
-	if has(c, spec.HasTerm) {
+	if has(&c, spec.HasTerm) {
 		s.term, s.hasTerm, s.stoodBlindly, s.interrupted = c.CurrentTerm, true, false, 0
 		d.shared().highestTerm = max(d.shared().highestTerm, s.term)
 	} else if a.Kind == spec.Timeout {
 		s.stoodBlindly = true
 	}
-	if has(c, spec.HasRole) {
+	if has(&c, spec.HasRole) {
 		d.rememberRole(a)
 	}
 	if c.VotedFor != spec.Nil {
 		d.rememberVote(c.VotedFor)
 	}
-	if has(c, spec.HasCommit) {
+	if has(&c, spec.HasCommit) {
 		s.commit, s.commitTerm, s.countsNext = c.CommitIndex, 0, false
 		d.shared().committed = max(d.shared().committed, s.commit)
 		if s.role == spec.Leader {
@@ -277,7 +278,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 
 // rememberEnd notes where the log in c ends.
 func (d *decoder) rememberEnd(c spec.State) {
-	if has(c, spec.HasLastIndex) {
+	if has(&c, spec.HasLastIndex) {
 		d.testForwarded(c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
 	}
@@ -332,7 +333,7 @@ func (d *decoder) observe(c spec.State) {
 // observeState reads a state without an event, or with a mere label. A follower that has forgotten its commit index has restarted.
 func (d *decoder) observeState(c spec.State) {
 	l := d.l
-	forgotCommit := has(c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
+	forgotCommit := has(&c, spec.HasCommit) && c.CommitIndex == 0 && d.s.commit > 0
 	if d.s.restartsNext || forgotCommit && c.Role == spec.Follower {
 		isGuess := !d.s.restartsNext
 		d.restart(c)
@@ -345,7 +346,7 @@ func (d *decoder) observeState(c spec.State) {
 	if !l.has(names.Vote) {
 		d.c.Shows &^= spec.ShowsVote
 	}
-	if !l.has(names.Log) && !has(c, spec.HasLastIndex) {
+	if !l.has(names.Log) && !has(&c, spec.HasLastIndex) {
 		d.suppose(conventions.FollowerLogs, false)
 	}
 	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))

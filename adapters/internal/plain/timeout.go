@@ -69,7 +69,7 @@ func (d *decoder) compareTimeout(c spec.State) timeoutLine {
 		t.State = d.afterStep(c, inRole(spec.Candidate))
 		t.role = t.Role
 	}
-	t.hasOldRole = has(t.State, spec.HasRole) && t.Role != t.role && !d.l.has(names.NewTerm)
+	t.hasOldRole = has(&t.State, spec.HasRole) && t.Role != t.role && !d.l.has(names.NewTerm)
 	t.keepsTerm = d.keepsTerm(t.State)
 	return t
 }
@@ -86,7 +86,7 @@ func (d *decoder) isTimeoutAction(c spec.State) bool {
 func (d *decoder) keepsTerm(c spec.State) bool {
 	s := d.s
 	switch {
-	case !has(c, spec.HasTerm):
+	case !has(&c, spec.HasTerm):
 		return false
 	case d.wasCandidate(c):
 		return true
@@ -136,7 +136,7 @@ func (d *decoder) announce(t timeoutLine) {
 		d.raise("timeout of leader", fmt.Sprintf("%s has a %s while it leads term %d", d.c.NameOf(s.id), l.title, s.term))
 	}
 	a := d.step(spec.Observe, t.State)
-	if s.hasKept(s.term) && mayCampaign && !has(t.State, spec.HasRole) { // so that a finding about its campaign can cite this line
+	if s.hasKept(s.term) && mayCampaign && !has(&t.State, spec.HasRole) { // so that a finding about its campaign can cite this line
 		a.Kind = spec.BecomePreCandidate
 	}
 	impliesElection := l.isStated() || d.c.WholeRun || d.isScout // otherwise a pre-vote may follow, and fail
@@ -149,7 +149,7 @@ func (d *decoder) announce(t timeoutLine) {
 func (d *decoder) campaign(t timeoutLine) {
 	l, s, c := d.l, d.s, t.State
 	hasOneName := d.timeoutNames() == 1
-	if !has(c, spec.HasTerm) && !hasOneName { // the other name may show it
+	if !has(&c, spec.HasTerm) && !hasOneName { // the other name may show it
 		s.stoodBy = l.title
 		return
 	}

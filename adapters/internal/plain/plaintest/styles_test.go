@@ -347,9 +347,9 @@ func TestFaultsInEachStyle(t *testing.T) {
 	}
 }
 
-// BenchmarkAgainstNative checks one run in two styles. Run it with -cpu 1, so that the times are those of the CPU.
+// BenchmarkAgainstNative checks one run in two styles; its events fill 100 MB. Run it with -cpu 1, so that the times are those of the CPU.
 func BenchmarkAgainstNative(b *testing.B) {
-	steps := draw(1, 20_000, "")
+	steps := draw(1, 600_000, "")
 	var paths [2]string
 	for i, style := range []int{1, 3} {
 		paths[i] = filepath.Join(b.TempDir(), "trace.ndjson")
