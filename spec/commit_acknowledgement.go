@@ -68,7 +68,8 @@ func (m *Machine) heldBySender(msg *Message) uint64 {
 		return Any
 	}
 	follower := m.server(msg.From)
-	if l, isKnown := follower.logs.one(); isKnown && follower.term.Lo.N <= msg.Term { // a later leader may have truncated it
+	mayBeTruncated := follower.term.Lo.N > msg.Term && m.Lineage.hasTermAfter(msg.Term) // a later term alone removes no entry
+	if l, isKnown := follower.logs.one(); isKnown && !mayBeTruncated {
 		return l.End
 	}
 	return Any

@@ -104,6 +104,16 @@ func (l *Lineage) add(r Run) RunID {
 	return id
 }
 
+// hasTermAfter reports whether a later term is known to have a leader or an entry.
+func (l *Lineage) hasTermAfter(term uint64) bool {
+	for i := len(l.runs) - 1; i > 0; i-- { // the latest ones mostly stand last
+		if l.runs[i].Term > term {
+			return true
+		}
+	}
+	return false
+}
+
 // Forget bounds the memory of an endless trace. It keeps the runs of the latest terms, and those that held returns. That must
 // be every run which a [Tip] outside the lineage names. What preceded them is then unknown, as in a trace that begins in the
 // middle. It does nothing until latest/8 further terms have been added.

@@ -14,35 +14,6 @@ import (
 // A hook writes every field of an entry, also those that each server keeps for itself. This file says which of the fields beside
 // the command may differ between copies: flags, times, counts of acknowledgements, and those that only a leader has.
 
-// use is what the name of a field says about it.
-type use uint8
-
-const (
-	unknownUse use = iota
-	ofCommand      // it is a part of the command, as "args" is
-	ofServer       // each server sets it by itself, as "receivedAt"
-)
-
-var (
-	namesOfCommand = strings.Fields("command cmd op operation data payload key k value val v values arg args argument arguments params parameters body")
-	wordsOfServer  = strings.Fields(`committed commited applied persisted stored durable flushed synced
-		time timestamp ts date created received appended
-		ack acks acked acknowledged acknowledgements acknowledgments replicated replicas replication copies confirmations votes`)
-)
-
-func useOf(name string) use {
-	words := names.Words(name)
-	isOfServer := func(word string) bool { return slices.Contains(wordsOfServer, strings.TrimSuffix(word, "at")) } // as in receivedat
-	switch {
-	case slices.Contains(namesOfCommand, names.Simple(name)):
-		return ofCommand
-	case len(words) > 1 && slices.Contains(namesOfCommand, words[len(words)-1]): // "storedValue" is a value, but "valueStored" a flag
-	case slices.ContainsFunc(words, isOfServer), slices.Index(words, "at") > 0:
-		return ofServer
-	}
-	return unknownUse
-}
-
 // fields are those of a copy beside its command. Each is a hash of its name and its value, and an empty one is left out.
 type fields struct {
 	isKnown  bool
@@ -55,8 +26,8 @@ type fields struct {
 func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
 	hash := plain.HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
 	switch {
-	case hash == 0, o.use == ofServer && !isText(o.value):
-	case o.use == ofCommand, !hasCommand:
+	case hash == 0, o.use == names.OfServer && !isText(o.value):
+	case o.use == names.OfCommand, !hasCommand:
 		f.ofAll += hash
 	case !o.value.IsBool():
 		f.optional = append(f.optional, hash)
@@ -76,7 +47,7 @@ func (f *fields) addVariants(p *entryPlan) {
 	f.addEmptyObjects("command", p.command)
 	f.addEmptyObjects("value", p.value)
 	for _, o := range p.others {
-		if o.use != ofServer || o.value.Raw == "{}" { // Go writes a set as {"acks":{"b":{}}}
+		if o.use != names.OfServer || o.value.Raw == "{}" { // Go writes a set as {"acks":{"b":{}}}
 			f.addEmptyObjects(o.name, o.value)
 		}
 	}

@@ -105,6 +105,11 @@ func (d *decoder) skipList() {
 	}
 }
 
+// hidesWrite reports whether a follower's handler shows neither its request, nor where the list of its log ends.
+func (d *decoder) hidesWrite() bool {
+	return d.l.has(names.Log) && d.l.role == spec.Follower && d.s.request.Type == spec.NoMessage && !d.showsLogEnd()
+}
+
 // mustKeep returns the last entry that must survive a Restart, or a server's own Snapshot. For any other step it is 0.
 func (d *decoder) mustKeep() uint64 {
 	switch s, l := d.s, d.l; {

@@ -41,8 +41,12 @@ func (d *decoder) withholdsState() bool {
 	if s.restartsNext { // a marker promises the loaded state
 		return false
 	}
+	if d.startsAsFollower() {
+		d.await(loading, "has lost its commit index, and no Restart follows")
+		return true
+	}
 	if !d.hasMereLabel() {
-		return d.withholdsWrite()
+		return d.withholdsWrite() || d.announcesCommit()
 	}
 	d.takeNextTerm()
 	switch c := d.localState(); {
@@ -187,6 +191,17 @@ func (d *decoder) isLoading(c spec.State) bool {
 	}
 	mayBeLoaded := l.mayStandInStart() || c.CurrentTerm == s.term && d.keepsLog()
 	return d.c.Counted && namesRestarts && mayBeLoaded && !s.hasStopped && c.CommitIndex < s.commit
+}
+
+// startsAsFollower reports whether a BecomeFollower has just the stored state of its server. A constructor may call that action, as in etcd-io/raft.
+func (d *decoder) startsAsFollower() bool {
+	if d.l.event.Step != names.BecomeFollower || !d.isRecorded() || !d.isAction() {
+		return false
+	}
+	s, c := d.s, d.localState()
+	hasLostCommit := c.CommitIndex < s.commit && c.CommitIndex == d.position(names.SnapshotIndex)
+	isAsStored := c.CurrentTerm == s.term && c.VotedFor == s.vote && d.keepsLog()
+	return c.Role == spec.Follower && hasLostCommit && isAsStored
 }
 
 func (l *line) mayStandInStart() bool {

@@ -32,6 +32,17 @@ func (d *decoder) withholdsWrite() bool {
 	return true
 }
 
+// announcesCommit reports whether a follower whose write awaits its request logs an AdvanceCommitIndex before that step. It shows nothing new.
+func (d *decoder) announcesCommit() bool {
+	s, u := d.s, &d.s.unfinished
+	if u.kind != writing || d.l.event.Step != names.AdvanceCommit || d.l.has(names.Index) {
+		return false
+	}
+	c := d.localState()
+	repeatsWrite := c.CurrentTerm == u.term && c.CommitIndex == s.commit && d.endOnLine() == u.end
+	return repeatsWrite && d.mayTakeRequest(c) && d.copiesLeader(c)
+}
+
 func (d *decoder) awaitRequest() {
 	d.await(writing, "changes its log, and no request or entry follows that explains it")
 }

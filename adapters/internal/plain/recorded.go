@@ -121,7 +121,7 @@ func (d *decoder) followRecordedState() {
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
 	if s.recorded.persisted = min(was.persisted, s.end); l.event.Step == names.Persist {
-		s.recorded.persisted = s.end
+		d.notePersist()
 	}
 	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
@@ -175,13 +175,32 @@ func (d *decoder) followHeldEntries(was uint64) {
 	}
 }
 
+const lostBeforePersist = "lost before Persist"
+
+// notePersist takes a line that stores the log, or a part of it. In such a program, an entry that was only appended may be lost.
+func (d *decoder) notePersist() {
+	s := d.s
+	conventions.Settle(&d.c.Recording, lostBeforePersist)
+	if d.l.has(names.Index) {
+		s.recorded.persisted = max(s.recorded.persisted, min(d.position(names.Index), s.end))
+	} else {
+		s.recorded.persisted = s.end
+	}
+}
+
 // testAppendedEntries doubts a follower that restarts with a shorter log, if only its states can show what it has stored and acknowledged.
 func (d *decoder) testAppendedEntries(was recordedState) {
 	s := d.s
 	showsOnlyWrites := d.holds(conventions.Writes) && !d.c.hasSent(spec.AppendEntriesResponse)
-	isStored := d.uses["Persist"] == nil || s.end < was.persisted
-	if showsOnlyWrites && isStored && s.end < was.end && s.led < was.endTerm {
-		d.raise("lost entry", fmt.Sprintf("%s has lost entry %d, which its last state shows", d.c.NameOf(s.id), was.end))
+	if !showsOnlyWrites || s.end >= was.end || s.led >= was.endTerm {
+		return
+	}
+	why := fmt.Sprintf("%s has lost entry %d, which its last state shows", d.c.NameOf(s.id), was.end)
+	switch crashes := d.l.event.Step.Topic() == names.OfProcess; {
+	case s.end < was.persisted, !crashes:
+		d.raise("lost entry", why)
+	case d.uses["Persist"] == nil:
+		d.raise(lostBeforePersist, why)
 	}
 }
 

@@ -27,17 +27,27 @@ func (d *decoder) allowLoading() {
 	}
 }
 
+// keysOfSnapshot returns the keys with the last entry of the snapshot that a line takes or loads. A state from before that step has the former one.
+func (d *decoder) keysOfSnapshot() (index, term names.Key) {
+	l := d.l
+	precedesStep := d.isAction() && l.isState() && (d.c.logsEarly || d.actionsPrecede())
+	if precedesStep && l.has(names.SnapshotIndex) && l.number[names.Index] > l.number[names.SnapshotIndex] {
+		return names.Index, names.EntryTerm
+	}
+	return l.first(names.SnapshotIndex, names.Index), l.first(names.SnapshotTerm, names.EntryTerm)
+}
+
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
 func (d *decoder) takesSnapshot(c spec.State) {
 	l := d.l
+	index, term := d.keysOfSnapshot()
 	endsAtFirstEntry := d.holds(conventions.IndexesFromZero) && l.isZero(names.Index)
-	if l.isState() && !endsAtFirstEntry && l.number[l.first(names.SnapshotIndex, names.Index)] == 0 && !d.showsSnapshot() { // a snapshot of the variables
+	if l.isState() && !endsAtFirstEntry && l.number[index] == 0 && !d.showsSnapshot() { // a snapshot of the variables
 		d.observe(c)
 		return
 	}
 	d.compacts()
 	c = d.localState() // without the length of its log
-	index := l.first(names.SnapshotIndex, names.Index)
 	if d.loadsSnapshot(c, index) {
 		return
 	}
@@ -55,7 +65,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	}
 	d.suppose(conventions.Applies, false)
 	a := d.add(spec.TakeSnapshot)
-	a.Index, a.Term = d.position(index), l.number[l.first(names.SnapshotTerm, names.EntryTerm)]
+	a.Index, a.Term = d.position(index), l.number[term]
 	if d.isRecorded() && !d.holds(conventions.Applies) { // nothing else bounds it
 		d.showsBareCommit(&a.After)
 	}
@@ -103,7 +113,8 @@ func (d *decoder) addLoad(c spec.State, index uint64) {
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
 	}
-	last := spec.Entry{Index: index, Term: l.number[l.first(names.SnapshotTerm, names.EntryTerm)]}
+	_, term := d.keysOfSnapshot()
+	last := spec.Entry{Index: index, Term: l.number[term]}
 	setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
 	isBehind := max(s.end, s.longest, s.writes.reach) < index && s.writes.unansweredIn == 0
 	if d.readLog(&c); isBehind && !has(&c, spec.HasLastIndex) { // the snapshot is then its whole log
