@@ -17,6 +17,7 @@ var breachOfExcused = [...]struct {
 	conventions.UnwrittenEntry: {spec.AckMatchesLog, "acknowledges entries", []spec.Field{spec.FieldLastIndex, spec.FieldMessageIndex, spec.FieldMessageResult}},
 	conventions.RivalVote:      {spec.OneVotePerTerm, "grants", []spec.Field{spec.FieldPeer, spec.FieldMessageResult}},
 	conventions.KeptRole:       {spec.RoleGraph, "restarts as Leader", []spec.Field{spec.FieldRole}},
+	conventions.UnwrittenCopy:  {spec.AppendNeedsRequest, "appends", []spec.Field{spec.FieldLastIndex, spec.FieldEntryIndex}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

@@ -51,7 +51,7 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 func (l *lines) checkNumberOfState(w *writer, a *spec.Action) bool {
 	switch {
 	case a.Flags&spec.LinesLost != 0:
-		l.flaw(numberRule, inServer, "lines of server %s are missing before its line %d; its steps in that gap are unknown", l.name(), a.Seq)
+		l.flaw(numberRule, inServer, "the numbers of server %s break off before its line %d, so some of its lines may be missing", l.name(), a.Seq)
 		a.Flags &^= spec.LinesLost
 		l.hasNumberGap, l.followsGap = true, true
 	case a.Flags&spec.SparseSeq != 0:

@@ -132,7 +132,8 @@ func (m *Machine) limitLeaderAppends(s *server, a *Action) {
 	}
 	l, one := s.logs.one()
 	// A limit may remain from the time when each request seemed to have a line, so an append always lifts it.
-	if !one || !s.leads() || m.missing.implies(ImpliedCommits) && a.Kind != ClientRequest {
+	mayAppend := a.Kind == ClientRequest || a.Kind == Observe && a.shows(HasLastIndex)
+	if !one || !s.leads() || m.missing.implies(ImpliedCommits) && !mayAppend {
 		return
 	}
 	if endsInOwnTerm := l.isFullyKnown() && s.term.is(m.lastTerm(l)); !endsInOwnTerm {

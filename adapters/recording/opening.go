@@ -25,6 +25,8 @@ const openingStates = 64
 type opening struct {
 	isOpen           bool // false after them, and in the saved state of an earlier release
 	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
+	lacksEffect      bool // likewise for a VoteAccepted or an Append, whose line has no message
+	isWholeRun       bool // by a header, which the reader may have yet to reach
 	config           string
 	lines            []keptLine
 }
@@ -38,6 +40,7 @@ type keptLine struct {
 func (r *reader) survey(l *line, text []byte) {
 	r.noteRecording(l, text)
 	o := &r.opening
+	o.isWholeRun = o.isWholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
 	if !o.isOpen || l.shape != ofState {
 		return
 	}
@@ -48,6 +51,8 @@ func (r *reader) survey(l *line, text []byte) {
 		*o = opening{}
 	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
+	case l.isAction && !l.isEvent && (o.isWholeRun || r.in.Groups.WholeRun) && r.events.ContradictsAnswer(text):
+		o.lacksEffect = true
 	}
 }
 

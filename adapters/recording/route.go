@@ -38,7 +38,8 @@ func (r *reader) shapeOf(l *line) shape {
 // isEvent reports whether a line shows that those of its shape are events. The reader of states would drop the entry of an action, and miss the
 // steps of the actions without a whole state. But only that reader knows a bootstrapped log, and it keeps an input once the opening is over.
 func (r *reader) isEvent(l *line) bool {
-	return l.isEvent || l.isAction && (l.hasEntry || r.areEvents[ofAction]) && !r.beginsWithLog && r.opening.isOpen
+	saysMore := l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction]
+	return l.isEvent || l.isAction && saysMore && !r.beginsWithLog && r.opening.isOpen
 }
 
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.

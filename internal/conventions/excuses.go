@@ -23,6 +23,7 @@ const (
 	UnwrittenEntry ExcusedStep = iota // an acknowledgement beside a log without its entry
 	RivalVote                         // a candidate's vote for another
 	KeptRole                          // a restart as leader
+	UnwrittenCopy                     // a follower's write beside a log without its entry
 )
 
 // HasExcuse reports whether a habit explains some line already.

@@ -30,6 +30,12 @@ func (d *decoder) baseOfLog() (base uint64, isKnown bool) {
 	return d.position(names.SnapshotIndex), true
 }
 
+// listsLog reports whether the line has a list whose place is known.
+func (d *decoder) listsLog() bool {
+	_, isPlaced := d.baseOfLog()
+	return isPlaced && d.l.has(names.Log)
+}
+
 // needsNoSnapshotIndex reports whether the list in a whole state shows its own place, although some server has a snapshot. It needs indexes, or its
 // last index beside it, or a whole run without a snapshot of this server. A list that ends too early suggests one that has no line.
 func (d *decoder) needsNoSnapshotIndex() bool {

@@ -10,10 +10,14 @@ import (
 // This file compares the answer and the state of a single line, before any reader has got it. So positions stay as they are written, and
 // where the numbering is open, the log gets the highest end that it may have.
 
-// contradictsAnswer reports whether a line says yes to a request, and its whole state lacks the effect of that.
+// contradictsAnswer reports whether a line says yes to a request or writes its entries, and its whole state lacks the effect of that.
 func (l *line) contradictsAnswer() bool {
 	term := l.number[l.first(names.OwnTerm, names.Term)]
 	switch {
+	case l.event.Step == names.Append:
+		return l.role == spec.Follower && l.lacksOwnEntries()
+	case l.grantsVote() && !l.event.HasDirection() && l.has(names.Candidate): // VoteAccepted
+		return l.has(names.Vote) && l.text(names.Vote) != l.text(names.Candidate)
 	case l.result != spec.Holds, !l.event.Receives, l.event.Response, l.pre, !l.has(names.MessageTerm), !l.has(names.From):
 		return false
 	case l.event.Step == names.RequestVote:
@@ -28,6 +32,15 @@ func (l *line) contradictsAnswer() bool {
 		match = prev + max(gjson.Get(l.text(names.Entries), "#").Uint(), l.number[names.Count])
 	}
 	return term < l.number[names.MessageTerm] || l.highestEnd() < match || match > prev && l.keepsOlderEntries(match-prev)
+}
+
+// lacksOwnEntries reports whether the log on the line of an Append ends before the first entry that it writes.
+func (l *line) lacksOwnEntries() bool {
+	first := l.number[l.first(names.Index, names.FirstIndex)]
+	if l.has(names.PrevIndex) && (l.number[names.Count] > 0 || gjson.Get(l.text(names.Entries), "0").Exists()) {
+		first = l.number[names.PrevIndex] + 1
+	}
+	return l.highestEnd() < first
 }
 
 // keepsOlderEntries reports whether the log on a line ends in an earlier term than the nth entry of its request.

@@ -98,40 +98,6 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 	}
 }
 
-const earlyAppend = "early append"
-
-// takeLogBeforeCopy reads the log in the state c of a follower's Append. It may lack the last new entry, unless an earlier line of that action has had its own.
-func (d *decoder) takeLogBeforeCopy(c *spec.State, last spec.Entry) {
-	s, u := d.s, d.use
-	if d.readLog(c); !has(c, spec.HasLastIndex) || u.showsAfter&spec.HasLastIndex != 0 || d.l.isAfterStep() {
-		return
-	}
-	if !d.misses(*c, last) {
-		if c.LastIndex > s.end && c.LastIndex == last.Index {
-			u.showsAfter |= spec.HasLastIndex
-		}
-		return
-	}
-	if s.owesEntry = !d.c.appendsPrecede; s.owesEntry {
-		d.raise(earlyAppend, fmt.Sprintf("%s appends entry %d beside a log without it, and no later line shows that entry", d.c.NameOf(s.id), last.Index))
-	}
-	if s.request.Entries == 0 {
-		d.observeBefore(c, logEnd)
-		return
-	}
-	d.l.setText(names.Log, "") // the machine would take that log for the result of the pending request
-	d.written = nil
-	d.excuse(c, logEnd)
-}
-
-// confirmEarlyAppend takes the next whole state of such a follower. If its log has changed, the action precedes its write.
-func (d *decoder) confirmEarlyAppend() {
-	if s := d.s; s.owesEntry && !d.keepsLog() {
-		s.owesEntry, d.c.appendsPrecede = false, true
-		conventions.Settle(&d.c.Recording, earlyAppend)
-	}
-}
-
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
 func (d *decoder) takeLogOfRequest(c *spec.State) {
 	if d.readLog(c); !has(c, spec.HasLastIndex) || d.l.isAfterStep() {

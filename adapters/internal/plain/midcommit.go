@@ -41,6 +41,9 @@ func (d *decoder) withholdsCommit() bool {
 		index = max(index, d.position(names.Index))
 	}
 	if !d.commitsEarly(c, index) {
+		if step == names.Apply && d.hasWrittenFirst(c) {
+			d.hidesRequests()
+		}
 		return false
 	}
 	conventions.Settle(&d.c.Recording, d.earlyCommit())
@@ -53,6 +56,12 @@ func (d *decoder) withholdsCommit() bool {
 		d.hidesRequests()
 	}
 	return false
+}
+
+// hasWrittenFirst reports whether a follower in the state c has its leader's entries, and their handler may have yet to log its request.
+func (d *decoder) hasWrittenFirst(c spec.State) bool {
+	logsAtEnd := d.s.writes.unansweredIn == 0 // each of its lines has had the answer
+	return logsAtEnd && d.mayTakeRequest(c) && d.showsLogEnd() && d.takesEntriesUnasked(c) && d.copiesLeader(c)
 }
 
 // earlyCommit names that doubt.

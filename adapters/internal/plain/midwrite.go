@@ -101,8 +101,7 @@ func (d *decoder) writesUpTo(index uint64) bool {
 
 // showsLogEnd reports whether [decoder.endOnLine] is known.
 func (d *decoder) showsLogEnd() bool {
-	_, isPlaced := d.baseOfLog()
-	return d.l.has(names.Log) && isPlaced || d.state().Has&spec.HasLastIndex != 0 || d.l.has(names.LastIndex)
+	return d.listsLog() || d.state().Has&spec.HasLastIndex != 0 || d.l.has(names.LastIndex)
 }
 
 // endOnLine returns where the log on the current line ends.
@@ -115,7 +114,7 @@ func (d *decoder) endOnLine() uint64 {
 
 // keepsLog reports whether the current line has the log of its server's last one.
 func (d *decoder) keepsLog() bool {
-	if _, isPlaced := d.baseOfLog(); d.s.logText != "" && d.l.has(names.Log) && isPlaced {
+	if d.s.logText != "" && d.listsLog() {
 		return d.l.text(names.Log) == d.s.logText
 	}
 	return d.endOnLine() == d.s.end && cmp.Or(d.localState().LastTerm, d.s.endTerm) == d.s.endTerm

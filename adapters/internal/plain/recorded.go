@@ -66,7 +66,6 @@ func (d *decoder) beginRecordedState() {
 		l.setText(names.Log, "[]")
 	}
 	d.doubtMajority()
-	d.confirmEarlyAppend()
 	if was.hasLabel {
 		d.completeLabel()
 	}

@@ -280,6 +280,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 func (d *decoder) rememberEnd(c spec.State) {
 	if has(&c, spec.HasLastIndex) {
 		d.testForwarded(c)
+		d.confirmEarlyAppend(&c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
 	}
 	d.testUnwritten(c)

@@ -78,7 +78,7 @@ func (d *decoder) misses(c spec.State, e spec.Entry) bool {
 	if lacks(c, e) {
 		return true
 	}
-	if d.l.has(names.Log) {
+	if d.listsLog() { // otherwise s has the list of an earlier line
 		own, isListed := s.entryAt(e.Index)
 		return isListed && lacks(spec.State{LastIndex: e.Index, LastTerm: own.Term}, e)
 	}

@@ -1,0 +1,104 @@
+package plain
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file is earlylog.go for a follower's Append. Its log may lack its entries, if all lines of that action precede their writes.
+
+const earlyAppend = "early append"
+
+// takeLogBeforeCopy reads the log in the state c of such a line. entries is nil if it only counts them.
+func (d *decoder) takeLogBeforeCopy(c *spec.State, entries []spec.Entry) {
+	var last spec.Entry
+	if last.Index, _ = d.endOfBatch(); entries != nil {
+		last = entries[len(entries)-1]
+	}
+	if d.readLog(c); last.Index == 0 || !has(c, spec.HasLastIndex) || d.use.followsWrite() || d.l.isAfterStep() {
+		return
+	}
+	d.confirmEarlyAppend(c)
+	isBareEnd := entries != nil && !d.isRecorded() && !d.l.has(names.Log) && c.LastIndex < last.Index // see [decoder.appends]
+	switch {
+	case isBareEnd:
+		d.s.owed = last
+		d.use.showsBefore |= spec.HasLastIndex
+	case d.misses(*c, last):
+		if d.moveLogBeforeCopy(c, last) {
+			d.excuseEarlyAppend(last)
+		}
+	case d.mayPrecedeReplacement(c, last):
+		d.moveLogBeforeCopy(c, last)
+	default:
+		d.learnLateCopy(c, last)
+	}
+}
+
+// moveLogBeforeCopy takes the log out of the state c, and reports whether it did. In the middle of a request or a batch, the machine would take
+// that log for its result. So there it is dropped, unless it has an entry that no leader explains.
+func (d *decoder) moveLogBeforeCopy(c *spec.State, last spec.Entry) bool {
+	s, shown := d.s, *c
+	defaultTerm(&shown, s.term)
+	continuesBatch := d.use.showsBefore&spec.HasLastIndex != 0 && d.l.has(names.Index) && last.Index == s.end+1 && c.LastIndex != s.end
+	switch {
+	case s.request.Entries == 0 && (!continuesBatch || d.written != nil):
+		d.observeBefore(c, logEnd)
+	case d.written == nil, d.leaderOf(shown.CurrentTerm) != nil && d.copiesLeader(shown):
+		d.l.setText(names.Log, "")
+		d.written = nil
+		d.excuse(c, logEnd)
+	default:
+		return false
+	}
+	return true
+}
+
+// mayPrecedeReplacement reports whether the line may go on to replace the end of the log in c, and hides the terms that would show the conflict.
+func (d *decoder) mayPrecedeReplacement(c *spec.State, last spec.Entry) bool {
+	s := d.s
+	showsEntry := last.Term != 0 && (d.listsLog() || c.LastTerm == last.Term)
+	isUnchanged := c.LastIndex == s.end && c.LastTerm == s.endTerm
+	precedesWrite := d.use.showsBefore&spec.HasLastIndex != 0 || isUnchanged && d.l.has(names.Count)
+	return precedesWrite && !showsEntry && c.LastIndex <= s.end && last.Index > s.commit
+}
+
+// learnLateCopy takes a log that has grown by the last entry of its line for the habit of that action.
+func (d *decoder) learnLateCopy(c *spec.State, last spec.Entry) {
+	s := d.s
+	mayHideLogBefore := !d.c.WholeRun && d.use.showsBefore&spec.HasLastIndex != 0
+	if c.LastIndex <= s.end || c.LastIndex != last.Index || mayHideLogBefore {
+		return
+	}
+	d.use.showsAfter |= spec.HasLastIndex
+	if !s.writes.hasSnapshot && s.led < max(c.LastTerm, 1) { // nothing else has brought that entry
+		d.refute(earlyAppend, fmt.Sprintf("has its new entry on this line, so %s shows the log after its step", d.l.title))
+	}
+}
+
+// excuseEarlyAppend keeps a line whose log lacks its last entry. The first such entry must show on a later line.
+func (d *decoder) excuseEarlyAppend(last spec.Entry) {
+	s := d.s
+	s.end, s.endTerm = last.Index, last.Term
+	d.use.showsBefore |= spec.HasLastIndex
+	if d.c.appendsPrecede {
+		return
+	}
+	s.owed = last
+	why := fmt.Sprintf("%s appends entry %d beside a log without it", d.c.NameOf(s.id), last.Index)
+	d.raise(earlyAppend, why+", and no later line shows that entry")
+	if d.c.WholeRun && !d.hasExcuse(earlyAppend) { // a missing line could explain any refutation
+		d.addExcuse(earlyAppend, conventions.UnwrittenCopy, "server "+why)
+	}
+}
+
+// confirmEarlyAppend takes a later state c of such a follower. If that has the entry, the action precedes its write.
+func (d *decoder) confirmEarlyAppend(c *spec.State) {
+	if s := d.s; s.owed.Index != 0 && !d.misses(*c, s.owed) {
+		s.owed, d.c.appendsPrecede = spec.Entry{}, true
+		conventions.Settle(&d.c.Recording, earlyAppend)
+	}
+}
