@@ -3,8 +3,10 @@ package check
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/ingest/logdir"
@@ -71,6 +73,28 @@ func TestRecordsOrLogsRefuteAnEmptyDisk(t *testing.T) {
 	for offset, want := range map[int]int{0: 1, 20: 0} {
 		require.NoError(t, os.WriteFile("node1/state-change.log", fmt.Appendf(nil, synthetic, epoch-1, epoch, offset, partition.Topic), 0o644))
 		require.Equal(t, want, exitOnLoss(t, "node1/meta", "node1/state-change.log"), "from offset %d", offset)
+	}
+
+	moved := fmt.Sprintf(synthetic, epoch-1, epoch, 20, partition.Topic)
+	const (
+		follows = "[2026-12-31 11:00:00,000] INFO [Broker id=1] Follower orders-0 starts at leader epoch %d from offset 30 with partition epoch 1 and high watermark %d. Current leader is -1. (state.change.logger)\n"
+		leads   = "[2026-12-31 11:00:00,000] INFO [Broker id=1] Leader orders-0 with topic id Some(%s) starts at leader epoch 0 from offset 0 with partition epoch 0, high watermark 0, ISR [1]. (state.change.logger)\n" +
+			"[2026-12-31 11:00:01,000] INFO [Broker id=1] Leader orders-0 with topic id Some(%[1]s) starts at leader epoch 0 from offset 0 with partition epoch 1, high watermark %d, ISR [1]. (state.change.logger)\n"
+		otherTopic = "Py0Wn17LSjKSDqz8VKLjnA"
+	)
+	emptied := strings.ReplaceAll(fmt.Sprintf(synthetic, epoch-1, epoch, 0, partition.Topic), "12:00:", "13:00:")
+	for name, test := range map[string]struct {
+		log  string
+		want int
+	}{
+		"all that was committed":      {fmt.Sprintf(follows, epoch-1, 20) + moved, 0},
+		"one record less":             {fmt.Sprintf(follows, epoch-1, 21) + moved, 1},
+		"all that it led":             {fmt.Sprintf(leads, partition.Topic, 20) + moved, 0},
+		"less than it led":            {fmt.Sprintf(leads, partition.Topic, 21) + moved, 1},
+		"a former topic of that name": {fmt.Sprintf(synthetic, epoch-1, epoch, 20, otherTopic) + emptied, 1},
+	} {
+		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(test.log), 0o644))
+		assert.Equal(t, test.want, exitOnLoss(t, "node1/meta", "node1/state-change.log"), name)
 	}
 }
 

@@ -119,7 +119,7 @@ func (p *partition) describe(e *election, losses []*gone) loss.Election {
 		}
 	}
 	winnerStatus := p.winnerStatus(e)
-	hidden.SetNewDisk(&said, winnerStatus == emptied && !p.leadership(e.epoch).hasKeptLog())
+	hidden.SetNewDisk(&said, winnerStatus == emptied && !p.hasKeptLog(p.leadership(e.epoch)))
 	said.Message = p.headline(e, winnerStatus)
 	switch {
 	case said.Holders != nil:
@@ -168,14 +168,29 @@ func (l *Ledger) ExcuseMoves(hasKept func(partition, topic string, leader int, e
 	}
 }
 
-// hasKeptLog reports whether a broker has restarted, and then begun to lead with records. l may be nil. The first line of a process does
-// not show that, since it may repeat an epoch that began long before.
-func (l *leadership) hasKeptLog() bool { return l.hasLineOfRestart() && l.restart != 0 && l.start > 0 }
+// hasKeptLog reports whether a broker has restarted, and then begun to lead with records, among them all that are known to be committed.
+// l may be nil. The first line of a process does not show that, since it may repeat an epoch that began long before.
+func (p *partition) hasKeptLog(l *leadership) bool {
+	return l.hasLineOfRestart() && l.restart != 0 && l.start > 0 && l.start >= p.committedBefore(l)
+}
+
+// committedBefore returns the highest high watermark that the last leader or any replica has shown before a leadership.
+func (p *partition) committedBefore(l *leadership) (high uint64) {
+	if before := p.previous(l); before != nil {
+		high = before.high
+	}
+	for _, r := range p.past {
+		if r.epoch < l.epoch {
+			high = max(high, r.high)
+		}
+	}
+	return high
+}
 
 // listKeptLogs lets an account of the brokers' logs refute what one of the metadata suspects.
 func (p *partition) listKeptLogs(a *loss.Account) {
 	for i := range p.leaders {
-		if l := &p.leaders[i]; l.hasKeptLog() {
+		if l := &p.leaders[i]; p.hasKeptLog(l) {
 			hidden.AddKeptLog(a, p.name, l.epoch)
 		}
 	}
