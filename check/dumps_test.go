@@ -103,8 +103,30 @@ func TestHostsWithoutCommonOffsets(t *testing.T) {
 	piped := pipedDumps(stale, purged)
 	assert.Equal(t, replay.Inconclusive, piped.Summary.Verdict)
 	assert.Contains(t, fmt.Sprint(piped.Left), "give each its own file")
-	files := []inputtest.File{{Name: "host1.txt", Text: []byte(stale)}, {Name: "host2.txt", Text: []byte(purged)}}
-	assert.Equal(t, []replay.Verdict{replay.Conforms}, verdictsOf(reportsOn(t, files, nil)))
+	for names, want := range map[[2]string]replay.Verdict{
+		{"host1.txt", "host2.txt"}:                  replay.Conforms,
+		{"10.0.1.11.txt", "10.0.11.1.txt"}:          replay.Conforms,
+		{"10.0.1.11.txt", "10.0.1.11-snapshot.txt"}: replay.Inconclusive,
+		{"n1-0102.txt", "n1_snapshots_0102.txt"}:    replay.Inconclusive,
+	} {
+		files := []inputtest.File{{Name: names[0], Text: []byte(stale)}, {Name: names[1], Text: []byte(purged)}}
+		assert.Equal(t, []replay.Verdict{want}, verdictsOf(reportsOn(t, files, nil)), names)
+	}
+}
+
+// TestAFilterMayCutTheEndOfASegment: only a hole within a segment shows that. Otherwise a segment is missing.
+func TestAFilterMayCutTheEndOfASegment(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	a, b, c := all[0], all[1], all[2]
+	withoutNoOps := func(text string) string {
+		return regexp.MustCompile(`baseOffset.* count: 1 .*\n.*NO_OP_RECORD.*\n`).ReplaceAllString(text, "")
+	}
+	assert.Equal(t, replay.Conforms, pipedDumps(withoutNoOps(a+b+c)).Summary.Verdict)
+	cut := a[:strings.LastIndex(a, "baseOffset")]
+	assert.Equal(t, replay.DamagedInput, pipedDumps(cut, b, c).Summary.Verdict)
+
+	withoutRecords := regexp.MustCompile(`.*NO_OP_RECORD.*\n`).ReplaceAllString(a+c, "")
+	assert.Equal(t, replay.DamagedInput, pipedDumps(withoutRecords).Summary.Verdict, "the batches still show every offset")
 }
 
 // emptySnapshot is the dump of a snapshot of epoch 1 without its records. It has the directory of another section.

@@ -78,6 +78,11 @@ func (r Replica) Gap() (from, to uint64) {
 	return 0, 0
 }
 
+// IsFiltered reports whether offsets are missing within a segment, as after grep -v NO_OP. The filter may have cut the end of each one too.
+func (r Replica) IsFiltered() bool {
+	return slices.ContainsFunc(r, func(s *Section) bool { return s.hasHoles })
+}
+
 // HasSnapshotOf reports whether a snapshot holds all records before an offset, so that a node may have deleted them.
 func (r Replica) HasSnapshotOf(offset uint64) bool {
 	return slices.ContainsFunc(r.of(Snapshot), func(s *Section) bool { return s.end >= offset })

@@ -35,6 +35,7 @@ type Section struct {
 	start, end uint64 // the offsets of a segment; both are the end offset of a snapshot
 	epoch      uint64 // of the last record; 0 if no batch is shown
 	hasOffsets bool
+	hasHoles   bool            // the segment skips offsets, which a metadata log never does
 	ids        map[string]bool // the first ones; see [AddIDs]
 	firstBatch string          // that line of a segment, which has a time and a checksum
 }
@@ -105,17 +106,25 @@ func (s *Section) see(line []byte) {
 		s.end, s.epoch, s.hasOffsets = s.start, numberAfter(line, " epoch: "), true
 	}
 	if isBatch && s.Kind == Segment {
-		s.end, s.epoch = max(s.end, numberAfter(line, " lastOffset: ")+1), numberAfter(line, " partitionLeaderEpoch: ")
+		s.extend(base, numberAfter(line, " lastOffset: "))
+		s.epoch = numberAfter(line, " partitionLeaderEpoch: ")
 		if s.firstBatch == "" {
 			s.firstBatch = string(line)
 		}
 	}
 	if s.Kind == Segment && bytes.HasPrefix(line, []byte("| offset: ")) { // the lines of batches may have been filtered out
-		s.end = max(s.end, numberAfter(line, "offset: ")+1)
+		offset := numberAfter(line, "offset: ")
+		s.extend(offset, offset)
 	}
 	if at := bytes.Index(line, []byte(`Id":`)); at >= 0 && s.to-s.from < searchedLines {
 		AddIDs(s.ids, line[at:])
 	}
+}
+
+// extend adds the offsets from first to last to a segment.
+func (s *Section) extend(first, last uint64) {
+	s.hasHoles = s.hasHoles || first > s.end
+	s.end = max(s.end, last+1)
 }
 
 // BaseOffset returns the first offset of the batch that a line shows.

@@ -25,7 +25,15 @@ type printed struct {
 }
 
 // ofContent matches the parts of a path that say which file of a node was dumped.
-var ofContent = regexp.MustCompile(`(?i)\d{20}(-\d{10})?|(log|segment|snapshot|checkpoint)s?|\.(gz|zst|bz2|xz)$|[-_.]`)
+var ofContent = regexp.MustCompile(`(?i)\d{20}(-\d{10})?|(log|segment|snapshot|checkpoint)s?|\.(gz|zst|bz2|xz)$`)
+
+var number, separator = regexp.MustCompile(`\d+`), regexp.MustCompile(`[-_.]`)
+
+// stem returns the rest of a path, without its separators. Its numbers stay apart, since 10.0.1.11 and 10.0.11.1 are two hosts.
+func stem(path string) string {
+	rest := ofContent.ReplaceAllString(path, "")
+	return separator.ReplaceAllString(number.ReplaceAllString(rest, "($0)"), "")
+}
 
 // byNode groups files by the user's names, by their own names, and last by their folders.
 func (o *Options) byNode(files []file) (nodes []printed) {
@@ -36,7 +44,6 @@ func (o *Options) byNode(files []file) (nodes []printed) {
 	if o.Separate {
 		return nodes
 	}
-	stem := func(path string) string { return ofContent.ReplaceAllString(path, "") }
 	nodes = joinNodes(nodes, stem, func(r dumps.Replica) bool { return len(dumps.Replicas(r)) == 1 })
 	return joinNodes(nodes, filepath.Dir, dumps.Replica.FitsTogether)
 }
@@ -87,13 +94,13 @@ func (p printed) trace() *Trace {
 
 // gaps returns the offsets that are missing between two segments. If hosts have printed equal paths, those may be of different ones.
 func (p printed) gaps(replicas []dumps.Replica) (left assume.Omissions) {
-	const remedy = "dump all segments of the node, or, if these are two nodes, give each its own file"
+	const remedy = "dump all segments of the node to their ends, or, if these are two nodes, give each its own file"
 	for _, hosts := range lists.GroupBy(replicas, func(r dumps.Replica) string { return r[0].Dir }) {
 		for _, r := range hosts {
 			from, to := r.Gap()
 			text := fmt.Sprintf("%s: offsets %d to %d are missing between two segments; %s", p.files[0].Path, from, to-1, remedy)
 			switch isAlone := len(hosts) == 1; {
-			case to == 0:
+			case to == 0, r.IsFiltered():
 			case r.LacksSegment(slices.Concat(hosts...)), isAlone && !r.HasSnapshotOf(to):
 				left.Add(assume.Unreadable, text)
 			case isAlone: // the first segments may have been dumped earlier, or on another host
