@@ -299,6 +299,22 @@ func TestAJournalThatWasJustRotated(t *testing.T) {
 	}
 }
 
+// TestAContainersPieceOfOneLine: with its prefix, it would seem to be from another server.
+func TestAContainersPieceOfOneLine(t *testing.T) {
+	for _, prefix := range []string{"n3-1  | ", "[pod/n3/nomad] "} {
+		files := sampleFiles(t, "hashicorp/nomad-1.11-mixed/trace/*")
+		lines := regexp.MustCompile(`(?m)^ *2026-12-.*\n`).FindAll(files[2].Text, -1)
+		files[2].Text = append([]byte(prefix), bytes.Join(lines, []byte(prefix))...)
+		whole := reportsOn(t, files, nil)
+		for _, starts := range [][]int{{len(lines) - 1}, {len(lines) / 2, len(lines)/2 + 1}} {
+			pieces := reportsOn(t, append(rotatedAt(files[2], 0, starts...), files[:2]...), nil)
+			assert.Equal(t, gistOf(whole), gistOf(pieces), prefix)
+			assert.Len(t, incidentsIn(pieces), len(incidentsIn(whole)), prefix)
+			assert.Equal(t, whole[0].Summary.Servers, pieces[0].Summary.Servers, prefix)
+		}
+	}
+}
+
 func TestLogsSideBySideInAnyOrder(t *testing.T) {
 	servers, _ := filepath.Glob("testdata/side-by-side/*/server.log.gz")
 	controllers, _ := filepath.Glob("testdata/side-by-side/*/controller.log.gz")

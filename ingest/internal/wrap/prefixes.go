@@ -12,8 +12,8 @@ import (
 // The prefixes by which tools say whose line follows. [labelled] finds most of them too, but only before a line that begins
 // with its own time, and it cannot tell a pod from its container, or take the time of syslog.
 var (
-	compose      = kind{"the logs of containers", true, most(2, cutCompose)}     // n1-1  | line
-	kubectl      = kind{"the logs of pods", true, most(2, cutKubectl)}           // [pod/db-0/db] line
+	compose      = kind{"the logs of containers", true, most(1, cutCompose)}     // n1-1  | line
+	kubectl      = kind{"the logs of pods", true, most(1, cutKubectl)}           // [pod/db-0/db] line
 	stern        = kind{"the logs of pods", true, most(2, cutStern)}             // db-0 db line
 	grep         = kind{"lines of several files", true, most(2, cutGrep)}        // n1.log:line
 	grepNumbered = kind{"lines of several files", true, detectGrepNumbered}      // n1.log:12:line
