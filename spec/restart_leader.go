@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file lets a leader go on leading its term after a restart, as openraft's does. If it has kept every entry of that term, the
 // others cannot tell its crash from a pause. The safety proof of formal/core/Core.tla does not cover this step, so the report names it as
 // an assumption.
@@ -12,6 +14,13 @@ func (m *Machine) mayResume(s *server, c *State) bool {
 	hasJustRestarted := s.lines.last == s.lines.start
 	isItsTerm := ofTerm.Leader == s.id && s.term.Lo.N <= term
 	return hasJustRestarted && isItsTerm && hasKeptEntries
+}
+
+// resumeAmongEvents lets a whole state without an action do that, as in a recording.
+func (m *Machine) resumeAmongEvents(s *server, c *State) {
+	if c.Role == Leader && conventions.HasWholeStates(&m.Group.Recording) && m.mayResume(s, c) {
+		m.resume(s, c.CurrentTerm)
+	}
 }
 
 // resume makes s the leader of its term again, without an election.

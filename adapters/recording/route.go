@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -122,7 +123,8 @@ func isFlatEvent(text []byte) bool {
 	return mayHaveKey && has("currentTerm") && (has("action") || has("event"))
 }
 
-// mayBeState reports whether a line with the name of an action may still go to the reader of states.
-func (r *reader) mayBeState(text []byte) bool {
-	return !r.areEvents[ofState] && (r.seen[ofState] || bytes.Contains(text, []byte(`"log"`)) || bytes.Contains(text, []byte(`"role"`)))
+// isOnlyEvent reports whether a line has the name of an action, and cannot go to the reader of states.
+func (r *reader) isOnlyEvent(rec *ingest.Record) bool {
+	namesAction, hasState := r.events.NamesAction(rec)
+	return namesAction && (r.areEvents[ofState] || !r.seen[ofState] && !hasState)
 }

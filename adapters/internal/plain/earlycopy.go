@@ -22,11 +22,13 @@ func (d *decoder) takeLogBeforeCopy(c *spec.State, entries []spec.Entry) {
 		return
 	}
 	d.confirmEarlyAppend(c)
-	isBareEnd := entries != nil && !d.isRecorded() && !d.l.has(names.Log) && c.LastIndex < last.Index // see [decoder.appends]
+	needsNoProof := entries != nil || !d.c.WholeRun // see [decoder.appends]; elsewhere a missing line may have written a counted batch
+	isBareEnd := needsNoProof && !d.isRecorded() && !d.l.has(names.Log) && c.LastIndex < last.Index
 	switch {
 	case isBareEnd:
 		d.s.owed = last
 		d.use.showsBefore |= spec.HasLastIndex
+	case d.misses(*c, last) && d.c.WholeRun && d.hasGrownHere(c): // the log follows a write, and that has left out the entry
 	case d.misses(*c, last):
 		if d.moveLogBeforeCopy(c, last) {
 			d.excuseEarlyAppend(last)
@@ -74,9 +76,15 @@ func (d *decoder) learnLateCopy(c *spec.State, last spec.Entry) {
 		return
 	}
 	d.use.showsAfter |= spec.HasLastIndex
-	if !s.writes.hasSnapshot && s.led < max(c.LastTerm, 1) { // nothing else has brought that entry
+	if d.hasGrownHere(c) {
 		d.refute(earlyAppend, fmt.Sprintf("has its new entry on this line, so %s shows the log after its step", d.l.title))
 	}
+}
+
+// hasGrownHere reports whether the log in c ends with an entry that no earlier line, snapshot or leadership of its server has brought.
+func (d *decoder) hasGrownHere(c *spec.State) bool {
+	s := d.s
+	return c.LastIndex > s.end && !s.writes.hasSnapshot && s.led < max(c.LastTerm, 1)
 }
 
 // excuseEarlyAppend keeps a line whose log lacks its last entry. The first such entry must show on a later line.

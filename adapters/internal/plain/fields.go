@@ -20,15 +20,15 @@ type spareFields struct {
 	hash  uint64
 }
 
-// findPartsOfCommand returns the unread keys of an object that would be part of its command, if it is an entry. Without a known command, any may be that.
+// findPartsOfCommand returns the unread keys of an object that would be part of its command, if it is an entry. Without a known command, any but a flag may be that.
 func (r *reader) findPartsOfCommand(object gjson.Result) (paths []string) {
 	if r.has(names.Server) { // so it is no entry
 		return nil
 	}
-	for key := range object.ForEach {
+	for key, value := range object.ForEach {
 		use := names.UseOf(key.Str)
 		isRead := slices.ContainsFunc(keysOfCommand[:], func(k names.Key) bool { return r.paths[k] == key.Str })
-		mayBeCommand := use == names.UnknownUse && !r.hasCommand() && slices.Contains(r.unread, key.Str)
+		mayBeCommand := use == names.UnknownUse && !r.hasCommand() && slices.Contains(r.unread, key.Str) && !value.IsBool()
 		if use == names.OfCommand && !isRead && key.Str[0] != '_' || mayBeCommand {
 			paths = append(paths, strings.Clone(gjson.Escape(key.Str)))
 		}

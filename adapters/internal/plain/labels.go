@@ -143,6 +143,7 @@ func (d *decoder) doubtMajority() {
 	leader := d.leaderOf(d.recordedVote().CurrentTerm) // no voters explain a second one
 	needsMajority := leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit
 	if needsMajority && d.l.number[names.Commit] <= d.l.highestEnd() { // nor a commit beyond the log
+		d.addLeadersLog() // the vote and the log need no majority
 		d.guess(isNoStep(d.c.changeLabel))
 	}
 }
@@ -170,8 +171,8 @@ func (d *decoder) keepsStoredState(c spec.State) bool {
 // showsOwnValues reports whether the values on the current line are surely those that its server has.
 func (d *decoder) showsOwnValues() bool { return d.l.isStated() || d.isLabelled() }
 
-// completeLabel adds the log of a leader before the step on its line. Its last line had another name than that of an action, and may have preceded an append.
-func (d *decoder) completeLabel() {
+// addLeadersLog adds the vote and the log of a leader before a step that changes neither.
+func (d *decoder) addLeadersLog() {
 	step, c := d.l.event.Step, d.recordedVote()
 	keepsLog := d.l.event.IsMessage() || step == names.AdvanceCommit
 	if keepsLog && d.l.role == spec.Leader && d.s.leads(c.CurrentTerm) {

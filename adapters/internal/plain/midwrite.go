@@ -61,7 +61,10 @@ func (d *decoder) endWriteAtCrash() {
 		a := d.add(spec.Observe)
 		a.Flags, a.Entries = spec.Tentative, append(a.Entries, spec.Entry{})
 	}
-	s.told.allowed = max(s.told.allowed, s.told.awaited)
+	mayBeUnsent := d.c.hasSent(spec.AppendEntriesRequest) && d.knowsOrder() && s.told.awaited > d.c.sentCommit
+	if !mayBeUnsent {
+		s.told.allowed = max(s.told.allowed, s.told.awaited)
+	}
 	d.endCommit()
 }
 

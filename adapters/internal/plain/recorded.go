@@ -48,6 +48,7 @@ type recordedState struct {
 	isOnlyState  bool   // see [decoder.hasMereLabel]
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
+	isOfRestart  bool   // its step was one
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
 	end, endTerm uint64     // of its log
@@ -66,8 +67,8 @@ func (d *decoder) beginRecordedState() {
 		l.setText(names.Log, "[]")
 	}
 	d.doubtMajority()
-	if was.hasLabel {
-		d.completeLabel()
+	if was.hasLabel { // that line may have preceded an append
+		d.addLeadersLog()
 	}
 	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
 		return
@@ -112,10 +113,15 @@ func (d *decoder) followRecordedState() {
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
+	s.recorded.isOfRestart = restarts
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}
+	if was.leads && s.recorded.leads {
+		d.testOwnEntries()
+	}
+	d.followFirstCommit()
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
