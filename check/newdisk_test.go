@@ -92,6 +92,7 @@ func TestRecordsOrLogsRefuteAnEmptyDisk(t *testing.T) {
 		"all that it led":             {fmt.Sprintf(leads, partition.Topic, 20) + moved, 0},
 		"less than it led":            {fmt.Sprintf(leads, partition.Topic, 21) + moved, 1},
 		"a former topic of that name": {fmt.Sprintf(synthetic, epoch-1, epoch, 20, otherTopic) + emptied, 1},
+		"a later one":                 {moved + strings.ReplaceAll(emptied, partition.Topic, otherTopic), 0},
 	} {
 		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(test.log), 0o644))
 		assert.Equal(t, test.want, exitOnLoss(t, "node1/meta", "node1/state-change.log"), name)

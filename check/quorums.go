@@ -53,7 +53,7 @@ func takeElections(s *replay.Summary, from *loss.Account) {
 		e.Ref |= inSecond
 		isSame := func(known loss.Election) bool { return known.Of == e.Of && known.Epoch == e.Epoch }
 		switch isNewDisk := hidden.HasNewDisk(&e); {
-		case isNewDisk && hidden.HasKeptLog(s.Account, e.Of, e.Epoch): // the records were moved there
+		case isNewDisk && hidden.HasKeptLog(s.Account, &e, e.Of, e.Epoch): // the records were moved there
 		case isNewDisk: // the brokers' logs take it for an ordinary crash
 			s.Account.Elections, newDisks = slices.DeleteFunc(s.Account.Elections, isSame), append(newDisks, e)
 		case !slices.ContainsFunc(s.Account.Elections, isSame):

@@ -78,9 +78,9 @@ func (r Replica) Gap() (from, to uint64) {
 	return 0, 0
 }
 
-// IsFiltered reports whether offsets are missing within a segment, as after grep -v NO_OP. The filter may have cut the end of each one too.
-func (r Replica) IsFiltered() bool {
-	return slices.ContainsFunc(r, func(s *Section) bool { return s.hasHoles })
+// LacksNoOps reports whether a filter has left holes within the segments, and no NO_OP record. It may have cut the end of each segment too.
+func (r Replica) LacksNoOps() bool {
+	return slices.ContainsFunc(r, func(s *Section) bool { return s.hasHoles }) && !slices.ContainsFunc(r, func(s *Section) bool { return s.hasNoOps })
 }
 
 // HasSnapshotOf reports whether a snapshot holds all records before an offset, so that a node may have deleted them.

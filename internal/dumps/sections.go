@@ -35,6 +35,7 @@ type Section struct {
 	start, end uint64 // the offsets of a segment; both are the end offset of a snapshot
 	epoch      uint64 // of the last record; 0 if no batch is shown
 	hasOffsets bool
+	hasNoOps   bool
 	hasHoles   bool            // the segment skips offsets, which a metadata log never does
 	ids        map[string]bool // the first ones; see [AddIDs]
 	firstBatch string          // that line of a segment, which has a time and a checksum
@@ -115,6 +116,7 @@ func (s *Section) see(line []byte) {
 	if s.Kind == Segment && bytes.HasPrefix(line, []byte("| offset: ")) { // the lines of batches may have been filtered out
 		offset := numberAfter(line, "offset: ")
 		s.extend(offset, offset)
+		s.hasNoOps = s.hasNoOps || bytes.Contains(line, []byte("NO_OP_RECORD"))
 	}
 	if at := bytes.Index(line, []byte(`Id":`)); at >= 0 && s.to-s.from < searchedLines {
 		AddIDs(s.ids, line[at:])

@@ -37,34 +37,38 @@ func AddReplaced[Entry any](d disk[Entry], entries []Entry) {
 func Replaced[Entry any](d disk[Entry]) []Entry { return d.log().entries }
 
 // NewDiskMark says that the winner of an election has come back with a new log directory.
-type NewDiskMark struct{ hasNewDisk bool }
+type NewDiskMark struct {
+	hasNewDisk bool
+	topic      string // its id
+}
 
 func (m *NewDiskMark) newDisk() *NewDiskMark { return m }
 
 type election interface{ newDisk() *NewDiskMark }
 
 // SetNewDisk sets the [NewDiskMark] of an election.
-func SetNewDisk(e election, isNew bool) { e.newDisk().hasNewDisk = isNew }
+func SetNewDisk(e election, isNew bool, topic string) { *e.newDisk() = NewDiskMark{isNew, topic} }
 
 // HasNewDisk returns the [NewDiskMark] of an election.
 func HasNewDisk(e election) bool { return e.newDisk().hasNewDisk }
 
 // KeptLogs has the leaders that have logged, after a restart, that they begin their epoch with records. Such a disk is not empty.
-type KeptLogs struct{ epochs map[string][]uint64 } // by partition
+type KeptLogs struct{ epochs map[string][]uint64 } // by the partition, followed by the id of its topic
 
 func (k *KeptLogs) kept() *KeptLogs { return k }
 
 type account interface{ kept() *KeptLogs }
 
-// AddKeptLog adds to the [KeptLogs] of an account.
-func AddKeptLog(a account, partition string, epoch uint64) {
+// AddKeptLog adds to the [KeptLogs] of an account. topic is empty if no line shows its id.
+func AddKeptLog(a account, partition, topic string, epoch uint64) {
 	k := a.kept()
-	k.epochs = lists.With(k.epochs, partition, append(k.epochs[partition], epoch))
+	k.epochs = lists.With(k.epochs, partition+topic, append(k.epochs[partition+topic], epoch))
 }
 
-// HasKeptLog reports whether the leader of an epoch is among the [KeptLogs] of an account.
-func HasKeptLog(a account, partition string, epoch uint64) bool {
-	return slices.Contains(a.kept().epochs[partition], epoch)
+// HasKeptLog reports whether the winner of an election is among the [KeptLogs] of an account. Another topic may have had the same name.
+func HasKeptLog(a account, e election, partition string, epoch uint64) bool {
+	epochs := a.kept().epochs
+	return slices.Contains(slices.Concat(epochs[partition+e.newDisk().topic], epochs[partition]), epoch)
 }
 
 // QuorumState is what Kafka's file of that name says of the latest epoch.

@@ -47,11 +47,11 @@ func (l *Ledger) Account() *loss.Account {
 			for k := range p.unclean {
 				a.Elections = append(a.Elections, p.describe(&p.unclean[k], losses))
 			}
+			p.listKeptLogs(a)
 			if deleted := i+1 < len(l.partitions[name]); deleted {
 				changes += p.forgotten + p.changes(nil)
 			} else {
 				changes += p.forgotten + p.changes(absent.add)
-				p.listKeptLogs(a)
 			}
 			a.Leaders = a.Leaders || len(p.followers) > 0
 			if len(p.disks) > 1 {

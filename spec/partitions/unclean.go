@@ -119,7 +119,7 @@ func (p *partition) describe(e *election, losses []*gone) loss.Election {
 		}
 	}
 	winnerStatus := p.winnerStatus(e)
-	hidden.SetNewDisk(&said, winnerStatus == emptied && !p.hasKeptLog(p.leadership(e.epoch)))
+	hidden.SetNewDisk(&said, winnerStatus == emptied && !p.hasKeptLog(p.leadership(e.epoch)), p.topic)
 	said.Message = p.headline(e, winnerStatus)
 	switch {
 	case said.Holders != nil:
@@ -191,7 +191,7 @@ func (p *partition) committedBefore(l *leadership) (high uint64) {
 func (p *partition) listKeptLogs(a *loss.Account) {
 	for i := range p.leaders {
 		if l := &p.leaders[i]; p.hasKeptLog(l) {
-			hidden.AddKeptLog(a, p.name, l.epoch)
+			hidden.AddKeptLog(a, p.name, p.topic, l.epoch)
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (p printed) gaps(replicas []dumps.Replica) (left assume.Omissions) {
 			from, to := r.Gap()
 			text := fmt.Sprintf("%s: offsets %d to %d are missing between two segments; %s", p.files[0].Path, from, to-1, remedy)
 			switch isAlone := len(hosts) == 1; {
-			case to == 0, r.IsFiltered():
+			case to == 0, r.LacksNoOps():
 			case r.LacksSegment(slices.Concat(hosts...)), isAlone && !r.HasSnapshotOf(to):
 				left.Add(assume.Unreadable, text)
 			case isAlone: // the first segments may have been dumped earlier, or on another host
