@@ -119,7 +119,7 @@ func TestAFilterMayCutTheEndOfASegment(t *testing.T) {
 	all := dumpedSections(t, "scram")
 	a, b, c := all[0], all[1], all[2]
 	withoutNoOps := func(text string) string {
-		return regexp.MustCompile(`baseOffset.* count: 1 .*\n.*NO_OP_RECORD.*\n`).ReplaceAllString(text, "")
+		return regexp.MustCompile(`(baseOffset.* count: 1 .*\n)?.*NO_OP_RECORD.*\n`).ReplaceAllString(text, "")
 	}
 	assert.Equal(t, replay.Conforms, pipedDumps(withoutNoOps(a+b+c)).Summary.Verdict)
 	assert.Equal(t, replay.DamagedInput, pipedDumps(a, withoutNoOps(c)).Summary.Verdict, "no filter has cut the first one")
