@@ -175,7 +175,8 @@ func (m *Machine) claimShownEntries(s *server, a *Action) {
 // claimHeldEntries is [Machine.claimShownEntries] for a step that has happened.
 func (m *Machine) claimHeldEntries(s *server, a *Action) {
 	rule := AppendNeedsRequest
-	if a.Kind == Send {
+	sendsThem := a.Kind == Send && a.Message.Type != AppendEntriesResponse // an answer only acknowledges them
+	if sendsThem {
 		rule = SendsOwnLog
 	}
 	// Received entries are not in the log yet, and those of a leftover message may be gone from it.
@@ -191,7 +192,7 @@ func (m *Machine) claimHeldEntries(s *server, a *Action) {
 				m.Lineage.Learn(l.Base, e.Index-1, a.Entries[i-1].Term, m.ref)
 			}
 		}
-		if areInOwnLog && a.Kind == Send {
+		if areInOwnLog && sendsThem {
 			m.AddFact(&Fact{Kind: Sent, Server: s.id, Term: a.Message.Term, Tip: Tip{e.Index, m.Lineage.Find(e.Term)}, Index: e.Index})
 		}
 		m.checkHoldsContents(s, e)

@@ -17,7 +17,7 @@ import (
 // counting is what the numbers of a group have shown about their kind.
 type counting struct {
 	isOfEachServer bool // two servers have had the same number, so they share no counter
-	isOtherKind    bool // a number has stayed although the state has changed, has wrapped round, or has fallen before the others looked like those of lines
+	isOtherKind    bool // a number has stayed although the state has changed, or has fallen before the others looked like those of lines
 	followsCopy    bool // the last state was a copy
 	steps, jumps   int  // how often a number was the next one of its server, and how often a higher one
 }
@@ -77,12 +77,12 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	isAlike := earlier.state == line.state
 	isEqual := isAlike && cmp.Or(earlier.rest, line.rest) == line.rest
 	mayPrecedeRestart := r.s.restartsNext && r.role != spec.Follower
-	wraps := seq == 0 && r.role != spec.Follower // a new process would begin as a follower
+	wraps := seq == 0 && r.role != spec.Follower && !isAlike // a new process would begin as a follower
 	followsCopy := c.followsCopy
 	c.followsCopy = false
 	flags := spec.SparseSeq // with that flag, the replay accepts any number
 	switch {
-	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts): // the count begins, or begins anew
+	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts || wraps): // the count begins, or begins anew
 		if former, _ := r.s.formerCount.find(seq); followsCopy && (isEqual || former == line) { // the restart may be a copy too
 			flags |= spec.Undated
 		}
@@ -95,7 +95,7 @@ func (r *stateReader) readSeq() (isCopy bool) {
 		flags = r.flagsOfJump(line)
 	case seq == last && isAlike && !mayPrecedeRestart: // reading the same state again does no harm
 		return false
-	case !isAlike && (seq == last || wraps || !c.areLineNumbers()):
+	case !isAlike && (seq == last || !c.areLineNumbers()):
 		c.isOtherKind = true
 		return false
 	case isEqual && c.areLineNumbers() && !r.restarts: // a restart may really bring back an old state

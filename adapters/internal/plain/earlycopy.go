@@ -22,8 +22,7 @@ func (d *decoder) takeLogBeforeCopy(c *spec.State, entries []spec.Entry) {
 		return
 	}
 	d.confirmEarlyAppend(c)
-	needsNoProof := entries != nil || !d.c.WholeRun // see [decoder.appends]; elsewhere a missing line may have written a counted batch
-	isBareEnd := needsNoProof && !d.isRecorded() && !d.l.has(names.Log) && c.LastIndex < last.Index
+	isBareEnd := entries != nil && !d.isRecorded() && !d.l.has(names.Log) && c.LastIndex < last.Index // see [decoder.appends]
 	switch {
 	case isBareEnd:
 		d.s.owed = last
@@ -71,7 +70,7 @@ func (d *decoder) mayPrecedeReplacement(c *spec.State, last spec.Entry) bool {
 // learnLateCopy takes a log that has grown by the last entry of its line for the habit of that action.
 func (d *decoder) learnLateCopy(c *spec.State, last spec.Entry) {
 	s := d.s
-	mayHideLogBefore := !d.c.WholeRun && d.use.showsBefore&spec.HasLastIndex != 0
+	mayHideLogBefore := !d.c.WholeRun && (d.use.showsBefore&spec.HasLastIndex != 0 || s.writes.endShownIn == 0)
 	if c.LastIndex <= s.end || c.LastIndex != last.Index || mayHideLogBefore {
 		return
 	}
@@ -84,7 +83,7 @@ func (d *decoder) learnLateCopy(c *spec.State, last spec.Entry) {
 // hasGrownHere reports whether the log in c ends with an entry that no earlier line, snapshot or leadership of its server has brought.
 func (d *decoder) hasGrownHere(c *spec.State) bool {
 	s := d.s
-	return c.LastIndex > s.end && !s.writes.hasSnapshot && s.led < max(c.LastTerm, 1)
+	return c.LastIndex > max(s.end, s.writes.reach) && !s.writes.hasSnapshot && s.led < max(c.LastTerm, 1)
 }
 
 // excuseEarlyAppend keeps a line whose log lacks its last entry. The first such entry must show on a later line.

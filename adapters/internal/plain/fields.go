@@ -33,6 +33,9 @@ func (r *reader) findPartsOfCommand(object gjson.Result) (paths []string) {
 			paths = append(paths, strings.Clone(gjson.Escape(key.Str)))
 		}
 	}
+	if paths != nil && r.has(names.Command) { // another copy may have them in another order
+		paths = append(paths, r.paths[names.Command])
+	}
 	return paths
 }
 

@@ -48,7 +48,9 @@ type recordedState struct {
 	isOnlyState  bool   // see [decoder.hasMereLabel]
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
-	isOfRestart  bool   // its step was one
+	ledUntilStop bool   // its process has ended or begun, and it has led its term until then
+	mayResume    bool   // that process has begun
+	isOutdated   bool   // a later line has had no such state
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
 	end, endTerm uint64     // of its log
@@ -66,6 +68,9 @@ func (d *decoder) beginRecordedState() {
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
 	}
+	if was.mayResume && !was.isOutdated {
+		d.resumeTerm()
+	}
 	d.doubtMajority()
 	if was.hasLabel { // that line may have preceded an append
 		d.addLeadersLog()
@@ -77,6 +82,15 @@ func (d *decoder) beginRecordedState() {
 	precedesStep := was.vote != spec.Nil || c.VotedFor == d.s.id && l.role == spec.Follower && l.grantsVote() // a follower does not vote for itself
 	if precedesStep && c.CurrentTerm == was.term && has(&c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
+	}
+}
+
+// resumeTerm adds that a leader goes on with its term after a restart, as it may among states. It cannot win that term again.
+func (d *decoder) resumeTerm() {
+	l, s := d.l, d.s
+	leadsAgain := l.role == spec.Leader && s.role == spec.Follower && l.recordedTerm() == s.term
+	if leadsAgain && l.event.Step != names.BecomeLeader && l.event.Step.Topic() != names.OfProcess {
+		d.record(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasRole | logEnd, CurrentTerm: s.term, Role: spec.Leader, LastIndex: s.end, LastTerm: s.endTerm})
 	}
 }
 
@@ -101,6 +115,7 @@ func (d *decoder) followRecordedState() {
 		s.recorded.applied = 0
 	}
 	if !d.isRecorded() {
+		s.recorded.isOutdated = true
 		d.followWrite()
 		return
 	}
@@ -113,7 +128,8 @@ func (d *decoder) followRecordedState() {
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
-	s.recorded.isOfRestart = restarts
+	s.recorded.ledUntilStop = restarts && (was.leads || was.ledUntilStop)
+	s.recorded.mayResume = s.recorded.ledUntilStop && l.event.Step != names.Stop
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()

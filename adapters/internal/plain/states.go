@@ -198,7 +198,6 @@ func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
 	case c.Role == spec.Candidate && s.mayCampaignIn(c.CurrentTerm) && knowsLastTerm && !s.stoodBlindly:
 		d.inherit(s)
 		return spec.Timeout
-	case c.Role == spec.Leader && s.recorded.isOfRestart && s.led == c.CurrentTerm && d.hasMereLabel(): // it resumes its term, as among states
 	case c.Role == spec.Leader && (s.role != spec.Leader || s.changesTerm(c)):
 		return spec.BecomeLeader
 	}

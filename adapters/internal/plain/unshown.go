@@ -19,7 +19,8 @@ const unshownCopies = "unshown copies"
 func (d *decoder) followFirstCommit() {
 	c := d.c
 	voters := c.ConfigOf(c.Voters)
-	if c.firstCommit == spec.Any || !c.WholeRun || voters == nil {
+	knowsVoters := voters != nil && c.changeLabel == "" && !c.Conventions.Denies(conventions.FixedVoters)
+	if c.firstCommit == spec.Any || !c.WholeRun || !knowsVoters {
 		return
 	}
 	if c.firstCommit == 0 && slices.ContainsFunc(c.servers, (*server).hidesMatch) {
@@ -31,7 +32,7 @@ func (d *decoder) followFirstCommit() {
 		case s.end >= c.firstCommit:
 			holders.Add(s.id)
 			mayHold.Add(s.id)
-		case s.hidesMatch() && s.recorded.hasRequest:
+		case s.hidesMatch() && s.recorded.hasRequest, s.recorded.isOutdated:
 			mayHold.Add(s.id)
 		}
 	}
