@@ -77,12 +77,11 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	isAlike := earlier.state == line.state
 	isEqual := isAlike && cmp.Or(earlier.rest, line.rest) == line.rest
 	mayPrecedeRestart := r.s.restartsNext && r.role != spec.Follower
-	wraps := seq == 0 && r.role != spec.Follower && !isAlike // a new process would begin as a follower
 	followsCopy := c.followsCopy
 	c.followsCopy = false
 	flags := spec.SparseSeq // with that flag, the replay accepts any number
 	switch {
-	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts || wraps): // the count begins, or begins anew
+	case seq <= 1 && (len(r.s.numbered) == 0 || r.restarts): // the count begins, or begins anew
 		if former, _ := r.s.formerCount.find(seq); followsCopy && (isEqual || former == line) { // the restart may be a copy too
 			flags |= spec.Undated
 		}

@@ -174,7 +174,7 @@ func (d *decoder) showsOwnValues() bool { return d.l.isStated() || d.isLabelled(
 // addLeadersLog adds the vote and the log of a leader before a step that changes neither.
 func (d *decoder) addLeadersLog() {
 	step, c := d.l.event.Step, d.recordedVote()
-	keepsLog := d.l.event.IsMessage() || step == names.AdvanceCommit
+	keepsLog := d.l.event.IsMessage() || step == names.AdvanceCommit || d.c.changeLabel != "" && d.hasMereLabel()
 	if keepsLog && d.l.role == spec.Leader && d.s.leads(c.CurrentTerm) {
 		setRole(&c, spec.Leader)
 		d.step(spec.Observe, c)

@@ -137,7 +137,6 @@ func (d *decoder) followRecordedState() {
 	if was.leads && s.recorded.leads {
 		d.testOwnEntries()
 	}
-	d.followFirstCommit()
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
@@ -183,6 +182,21 @@ func (d *decoder) testVoteHasCandidate(candidate *server) {
 // candidacy names that doubt. A late line of the election settles it.
 func candidacy(s *server, term uint64) string {
 	return fmt.Sprint("candidacy of ", s.id, " in term ", term)
+}
+
+// testOwnEntries doubts a leader whose log lacks an entry of its term that a follower has shown. Only the line of the append may still lack it.
+func (d *decoder) testOwnEntries() {
+	s := d.s
+	mayAppend := d.l.event.Step == names.ClientRequest || d.l.event.Step == names.Append
+	if !d.c.WholeRun || !d.c.Counted || mayAppend || !d.showsLogEnd() {
+		return
+	}
+	for _, follower := range d.c.servers {
+		if follower.endTerm == s.term && follower.end > s.end {
+			d.raise("entry ahead", fmt.Sprintf("%s leads term %d without entry %d of that term, which %s has shown",
+				d.c.NameOf(s.id), s.term, follower.end, d.c.NameOf(follower.id)))
+		}
+	}
 }
 
 // followHeldEntries doubts a log that has lost an acknowledged entry. The machine would assume that a request without a line has removed it.
