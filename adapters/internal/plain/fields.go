@@ -21,6 +21,8 @@ type spareFields struct {
 	hash  uint64
 }
 
+var useOfField = cached(names.UseOf)
+
 // findPartsOfCommand returns the keys of an object that would be part of its command, if it is an entry. Without a known command, any may be that.
 // A flag counts only if the entry has nothing else.
 func (r *reader) findPartsOfCommand(object gjson.Result) (paths []string) {
@@ -32,7 +34,7 @@ func (r *reader) findPartsOfCommand(object gjson.Result) (paths []string) {
 		isOneOf := func(keys ...names.Key) bool {
 			return slices.ContainsFunc(keys, func(k names.Key) bool { return r.paths[k] == key.Str })
 		}
-		switch path, use := strings.Clone(gjson.Escape(key.Str)), names.UseOf(key.Str); {
+		switch path, use := strings.Clone(gjson.Escape(key.Str)), useOfField(key.Str); {
 		case strings.HasPrefix(key.Str, "_"), isOneOf(names.Index, names.Term, names.EntryTerm):
 		case use == names.OfCommand, isOneOf(keysOfCommand[:]...):
 			paths = append(paths, path)
