@@ -71,7 +71,7 @@ func (f *Format[E]) Parse(text string) *Object[E] {
 
 // Items calls each with the items of a valid array. e is nil if an item is no object, and lasts only for that call.
 // An item that fits a template is scanned once.
-func (f *Format[E]) Items(array string, each func(item string, e *E)) {
+func Items[E any](f *Format[E], array string, each func(item string, e *E)) {
 	p := f.parser()
 	defer f.parsers.Put(p)
 	for i := skipSpace(array, 1); i < len(array)-1; {

@@ -64,7 +64,7 @@ func TestItems(t *testing.T) {
 	for _, finish := range []func(*example){nil, nil, func(e *example) { e.Word = "finished" }} {
 		f.Finish = finish
 		want := gjson.Parse(array).Array()
-		f.Items(array, func(item string, e *example) {
+		Items(f, array, func(item string, e *example) {
 			require.Equal(t, want[0].Raw, item)
 			require.Equal(t, want[0].IsObject(), e != nil, item)
 			if want = want[1:]; e != nil {
@@ -74,7 +74,7 @@ func TestItems(t *testing.T) {
 		require.Empty(t, want)
 	}
 	for _, empty := range []string{"", "[]", "[ ]"} {
-		f.Items(empty, func(item string, _ *example) { t.Errorf("%q has the item %q", empty, item) })
+		Items(f, empty, func(item string, _ *example) { t.Errorf("%q has the item %q", empty, item) })
 	}
 }
 
