@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
@@ -94,6 +95,8 @@ func (r *stateReader) readSeq() (isCopy bool) {
 		flags = r.flagsOfJump(line)
 	case seq == last && isAlike && !mayPrecedeRestart: // reading the same state again does no harm
 		return false
+	case seq == 0 && !isAlike && r.hasWrapped(last):
+		r.s.countAnew()
 	case !isAlike && (seq == last || !c.areLineNumbers()):
 		c.isOtherKind = true
 		return false
@@ -111,6 +114,13 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	r.s.numbered.add(line)
 	r.a.Seq, r.a.Flags = max(seq, 1), r.a.Flags|flags
 	return false
+}
+
+// hasWrapped reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of its bits or digits, so that
+// no line is missing, and the state must have a commit index that a restart would have reset.
+func (r *stateReader) hasWrapped(last uint64) bool {
+	isFull := last&(last+1) == 0 || strings.Trim(strconv.FormatUint(last, 10), "9") == ""
+	return isFull && last > 1 && r.numbers[keyCommit] >= max(r.s.CommitIndex, 1)
 }
 
 // flagsOfJump returns the flags for a line that skips some numbers.
