@@ -18,6 +18,7 @@ var breachOfExcused = [...]struct {
 	conventions.RivalVote:      {spec.OneVotePerTerm, "grants", []spec.Field{spec.FieldPeer, spec.FieldMessageResult}},
 	conventions.KeptRole:       {spec.RoleGraph, "restarts as Leader", []spec.Field{spec.FieldRole}},
 	conventions.UnwrittenCopy:  {spec.AppendNeedsRequest, "appends", []spec.Field{spec.FieldLastIndex, spec.FieldEntryIndex}},
+	conventions.UnprovenCommit: {spec.CommitQuorum, "commits", []spec.Field{spec.FieldCommit}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

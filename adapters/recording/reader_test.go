@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/header"
@@ -104,15 +103,6 @@ func TestReaderAFileThatJoinsAResumedCheckKeepsTheBootstrap(t *testing.T) {
 	*conventions.MemoryOfReader(&g.Recording) = nil // a saved state lacks it
 	feed(native.Adapter.New(r.in.Groups), aHeader, `{"server":"b","role":"follower","term":0}`)
 	assert.EqualValues(t, 1, g.Profile.BootstrapTerm)
-}
-
-func TestReaderASavedTypeStillExcusesAnotherForm(t *testing.T) {
-	for kind, isCompared := range map[gjson.Type]bool{gjson.String: true, gjson.JSON: false} {
-		r, _ := after(`{"server":"b","role":"follower","term":0}`)
-		r.group.copies = []firstCopy{1: {index: 1, term: 1, contents: contents{kind: kind, hasOnlyKind: true}}}
-		_, a := feed(r, aState)
-		assert.Equal(t, isCompared, a.Entries[0].HasHash)
-	}
 }
 
 func TestReaderStatesKeepWhatCallsHaveShownOfTheProfile(t *testing.T) {

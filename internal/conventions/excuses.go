@@ -24,6 +24,7 @@ const (
 	RivalVote                         // a candidate's vote for another
 	KeptRole                          // a restart as leader
 	UnwrittenCopy                     // a follower's write beside a log without its entry
+	UnprovenCommit                    // a commit that needs a yes without an index
 )
 
 // HasExcuse reports whether a habit explains some line already.

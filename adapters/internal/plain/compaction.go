@@ -143,6 +143,11 @@ func (d *decoder) guessLogAfterSnapshot(base uint64, length int) {
 	}
 }
 
+// mayBeginWithSnapshot reports whether the line has the first list of its server in an excerpt, and a leader has committed entries before that.
+func (d *decoder) mayBeginWithSnapshot() bool {
+	return d.isRecorded() && !d.c.WholeRun && d.s.logText == "" && d.l.number[names.Commit] > 0 && d.l.recordedTerm() > 0
+}
+
 // mayHaveCompacted reports whether a snapshot that no line shows would explain why a log has become shorter than its commit index.
 func mayHaveCompacted(was, log []spec.Entry, commit uint64) bool {
 	keepsFirst := len(log) > 0 && len(was) > 0 && log[0].HasHash && log[0] == was[0]

@@ -50,7 +50,7 @@ func (d *decoder) compareData(path string, index uint64, text string) {
 	if sh.data == nil {
 		sh.data = make(map[string]*dataKey)
 	}
-	key, value := cmp.Or(sh.data[path], new(dataKey)), d.contents.ofData().hashOf(text)
+	key, value := cmp.Or(sh.data[path], new(dataKey)), d.contents.hashing.ForData().Of(text)
 	sh.data[path] = key
 	at := subject{kind: dataAt, event: path, index: index}
 	earlier, differs := d.show(at, value)

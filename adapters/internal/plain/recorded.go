@@ -137,6 +137,7 @@ func (d *decoder) followRecordedState() {
 	if was.leads && s.recorded.leads {
 		d.testOwnEntries()
 	}
+	d.followUnprovenCommit(was)
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)

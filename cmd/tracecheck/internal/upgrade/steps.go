@@ -139,6 +139,11 @@ var Steps = []freeze.Step{
 
 	// A Timeout that shows term 1 may have announced the election of term 2.
 	{Type: "internal/ownlog/plain.cluster", Do: openFirstTimeout},
+
+	// The readers of states and of events share the code for entries.
+	nested("internal/ownlog/plain.contents", "hashing", "adapters/internal/entry.Hashing", "byText", "ofEmpty", "keepsEmpty"),
+	freeze.Rename("internal/ownlog/recording.group", "copies", "first"),
+	nested("internal/ownlog/recording.group", "copies", "adapters/internal/entry.Copies", "first", "hasUnknownContents"),
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
@@ -167,6 +172,17 @@ var ofOwnLog = strings.NewReplacer(
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
 var NumberedStatic = regexp.MustCompile(`^(adapter|tables) \d+ `)
+
+// nested is the step for fields that have moved into a struct of their own, which is a new field.
+func nested(typ, field, typeOfField string, fields ...string) freeze.Step {
+	return freeze.Step{Type: typ, Do: func(n *freeze.Node) {
+		moved := freeze.Fields{}
+		for _, name := range fields {
+			moved[name] = n.Take(name)
+		}
+		n.Fields[field] = freeze.Struct(typeOfField, moved)
+	}}
+}
 
 // exported is the step for fields whose names have got a capital letter.
 func exported(typ string, fields ...string) freeze.Step {

@@ -1,4 +1,4 @@
-package recording
+package entry
 
 import (
 	"slices"
@@ -8,7 +8,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
-	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 )
 
 // A hook writes every field of an entry, also those that each server keeps for itself. This file says which of the fields beside
@@ -24,7 +23,7 @@ type fields struct {
 
 // add takes a field, and returns its hash. In an entry without the key of a command, any field may be the command.
 func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
-	hash := plain.HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
+	hash := HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
 	switch {
 	case hash == 0, o.use == names.OfServer && !isText(o.value):
 	case o.use == names.OfCommand, !hasCommand:
@@ -43,7 +42,7 @@ func isText(v gjson.Result) bool {
 
 // addVariants finds the keys that may say all by their names, as in {"id":1,"lock":{}}. No hash has them, since an empty field
 // counts as absent.
-func (f *fields) addVariants(p *entryPlan) {
+func (f *fields) addVariants(p *Plan) {
 	f.addEmptyObjects("command", p.command)
 	f.addEmptyObjects("value", p.value)
 	for _, o := range p.others {
@@ -74,11 +73,12 @@ func isSubset(part, whole []uint64) bool {
 
 // agreesWith reports whether a further copy has the fields of the earlier ones. All followers have the same, and a leader has
 // at least those.
-func (first *firstCopy) agreesWith(c *contents, isOfLeader bool) bool {
+func (known *firstCopy) agreesWith(c *Contents, isOfLeader bool) bool {
+	first := &known.contents
 	if !first.fields.isKnown { // release 2195d052 has saved only their sum
 		return first.unread == c.unread
 	}
-	own, shared := c.fields.optional, first.ofFollower.optional
+	own, shared := c.fields.optional, known.ofFollower.optional
 	hasNoMore := isSubset(own, shared) && isSubset(own, first.fields.optional)
 	return first.fields.ofAll == c.fields.ofAll && isSubset(shared, own) && (isOfLeader || hasNoMore)
 }

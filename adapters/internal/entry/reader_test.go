@@ -1,4 +1,4 @@
-package recording
+package entry
 
 import (
 	"math/rand/v2"
@@ -10,8 +10,8 @@ import (
 )
 
 func TestRecentHashesAgreeWithFreshOnes(t *testing.T) {
-	r, _ := after(aState)
-	require.Equal(t, r.events.HashOfCommand("", "", ""), r.hashOfCommand("", "", ""), "no command looks like an unused slot")
+	r := NewReader(nil, Usual)
+	require.Equal(t, Usual.OfCommand("", "", ""), r.hashOfCommand("", "", ""), "no command looks like an unused slot")
 
 	commands := []string{"", `""`, `"noop"`, "{}", `{"op":"put"}`, strconv.Quote(strings.Repeat("x", maxText))}
 	for n := range r.recentHashes.commands { // so some are evicted
@@ -21,6 +21,6 @@ func TestRecentHashesAgreeWithFreshOnes(t *testing.T) {
 	pick := func(texts ...string) string { return texts[random.IntN(len(texts))] }
 	for range 1000 {
 		command, key, value := pick(commands...), pick("", "", `"k"`), pick("", "", "7")
-		require.Equal(t, r.events.HashOfCommand(command, key, value), r.hashOfCommand(command, key, value), command)
+		require.Equal(t, Usual.OfCommand(command, key, value), r.hashOfCommand(command, key, value), command)
 	}
 }

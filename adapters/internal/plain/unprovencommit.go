@@ -1,0 +1,72 @@
+package plain
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Until a handler shows the log after its write, the machine lets a yes without an index stand for any entry. This file keeps a commit
+// that needs such a yes, since the follower's next step shows what it has written.
+
+// unprovenCommit is the latest such commit.
+type unprovenCommit struct {
+	index   uint64
+	mayHold spec.Set // the servers that had the entry then, or may have had it
+	awaited spec.Set // those of them whose next step decides that
+}
+
+const unproven = "unproven commit"
+
+// followUnprovenCommit takes a whole state, which follows the state was of its server.
+func (d *decoder) followUnprovenCommit(was recordedState) {
+	s, e, u := d.s, d.l.event, &d.c.unproven
+	voters := d.c.ConfigOf(d.c.Voters)
+	knowsVoters := voters != nil && d.holds(conventions.FixedVoters) && d.c.changeLabel == ""
+	beginsStep := e.Receives || e.Step == names.Timeout // another line may be part of the step that writes
+	switch {
+	case !d.c.WholeRun || !d.c.Counted || !knowsVoters:
+		*u = unprovenCommit{}
+	case was.leads && s.recorded.leads && s.recorded.commit > max(was.commit, s.inherited):
+		d.noteUnprovenCommit(voters)
+	case !u.awaited.Has(s.id):
+	case s.end != was.end, was.isOutdated, !d.showsLogEnd():
+		u.awaited.Remove(s.id)
+	case beginsStep:
+		u.awaited.Remove(s.id)
+		if u.mayHold.Remove(s.id); !voters.Quorum(u.mayHold) {
+			d.refute(unproven, fmt.Sprintf("still lacks entry %d, so its yes was not for that", u.index))
+		}
+	}
+}
+
+func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
+	leader := d.s
+	u := unprovenCommit{index: leader.recorded.commit}
+	shown := spec.SetOf(leader.id)
+	for _, s := range d.c.servers {
+		var acknowledged uint64
+		if s.writes.term == leader.term {
+			acknowledged = s.writes.reach
+		}
+		switch {
+		case s.end >= u.index, s.recorded.isOutdated, s.hasCompacted, // the last two hide where its log ends
+			acknowledged >= u.index && acknowledged != spec.Any: // earlylog.go follows that yes
+			shown.Add(s.id)
+		case acknowledged == spec.Any:
+			u.awaited.Add(s.id)
+		default:
+			continue
+		}
+		u.mayHold.Add(s.id)
+	}
+	d.c.unproven = unprovenCommit{}
+	if conventions.LogsFollowWrites(&d.c.Recording) || voters.Quorum(shown) || !voters.Quorum(u.mayHold) { // the machine can tell
+		return
+	}
+	d.c.unproven = u
+	d.addExcuse(unproven, conventions.UnprovenCommit, fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry",
+		d.c.NameOf(leader.id), u.index, leader.term))
+}
