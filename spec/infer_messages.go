@@ -217,6 +217,9 @@ func (a *Action) neededIndex() uint64 {
 // implyAnswers delivers the answers that s may give after its step, and notes what later implied messages depend on.
 func (m *Machine) implyAnswers(s *server, a *Action) {
 	m.noteRoleInTerm(s, a)
+	if a.answersLeader() && a.Message.Has&MsgMatch == 0 && !a.Message.refuses() {
+		s.lines.hideMatch()
+	}
 	if m.missing.linesOf(ShowsReceives) { // then any answer is possible anyway
 		return
 	}

@@ -130,7 +130,9 @@ func (m *Machine) promiseEarlierCount(s *server, n uint64) {
 // lostCopy reports whether s has restarted without the entry t, and cannot have got it again.
 func (m *Machine) lostCopy(s *server, term uint64, t Tip) bool {
 	has := func(l *Log) Truth { return m.hasPrefix(l, t) }
-	if !m.canJudgeLoss(s, term) || s.logs.is(has) != Fails {
+	recording := &m.Group.Recording
+	mayPrecedeWrite := s.lines.hasHiddenMatch && conventions.HasWholeStates(recording) && !conventions.LogsFollowWrites(recording)
+	if mayPrecedeWrite || !m.canJudgeLoss(s, term) || s.logs.is(has) != Fails {
 		return false
 	}
 	afterPending := m.logsAfterPending(s)

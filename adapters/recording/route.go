@@ -64,7 +64,8 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 
 // isNested reports whether a line has a state or a message where the native format has them.
 func isNested(object gjson.Result) bool {
-	return slices.ContainsFunc([]string{"before", "after", "message.term"}, func(path string) bool { return object.Get(path).Exists() })
+	has := func(path string) bool { return object.Get(path).Exists() }
+	return has("before") || has("after") || has("message.term") && !has("currentTerm") // an event may nest its message too
 }
 
 // flatKeys are those that the native format has only within an object.

@@ -3,6 +3,7 @@ package recording
 import (
 	"cmp"
 	"hash/crc32"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -116,11 +117,11 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	return false
 }
 
-// hasWrapped reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of its bits or digits, so that
-// no line is missing, and the state must have a commit index that a restart would have reset.
+// hasWrapped reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of a byte, or of more bits or
+// digits, so that no line is missing, and the state must have a commit index that a restart would reset.
 func (r *stateReader) hasWrapped(last uint64) bool {
 	isFull := last&(last+1) == 0 || strings.Trim(strconv.FormatUint(last, 10), "9") == ""
-	return isFull && last > 1 && r.numbers[keyCommit] >= max(r.s.CommitIndex, 1)
+	return isFull && last >= math.MaxUint8 && r.numbers[keyCommit] >= max(r.s.CommitIndex, 1)
 }
 
 // flagsOfJump returns the flags for a line that skips some numbers.

@@ -2,7 +2,6 @@ package entry
 
 import (
 	"fmt"
-	"maps"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -22,6 +21,9 @@ type Contents struct {
 	fields  fields     // the same keys, as far as copies must agree in them
 	text    string     // the whole entry, if that says more than its command
 	kind    gjson.Type // of the command; False stands for both truth values
+
+	key, value   string // beside the command, as JSON; empty in a checkpoint of release 2195d052
+	keyOfCommand uint64 // see [Plan]; likewise 0
 
 	committedIn uint64 // of an entry without a term: the term of the first state that has committed it
 
@@ -89,6 +91,7 @@ func (all *Copies) findOrAddCopy(e *spec.Entry, c *Contents) *firstCopy {
 		*known = firstCopy{index: e.Index, term: e.Term, contents: *c}
 		known.contents.isUncompared = !e.HasHash
 		known.contents.command, known.contents.text = kept(c.command), kept(c.text)
+		known.contents.key, known.contents.value = kept(c.key), kept(c.value)
 	}
 	return nil
 }
@@ -97,6 +100,8 @@ func (all *Copies) findOrAddCopy(e *spec.Entry, c *Contents) *firstCopy {
 type Comparison struct {
 	Doubts       []Doubt
 	First, Other string // excerpts of their commands, if those really differ
+	HaveOneForm  bool   // those have the same parts and types, and the first is known whole
+	OmitsZeros   bool   // their commands have one form, and differ only in that
 }
 
 // Doubt is a difference that may be a fault, or only a way of recording.
@@ -124,6 +129,10 @@ func (all *Copies) Compare(e *spec.Entry, c *Contents, isOfLeader bool) (found C
 		e.HasHash = e.HasHash && first.kind == c.kind
 		return found
 	}
+	if first.hash != c.hash && first.isReordered(c) {
+		e.Hash, e.HasHash, all.hasUnknownContents = 0, false, true
+		return found
+	}
 	if !isOfLeader && !known.ofFollower.isKnown {
 		known.ofFollower = c.fields
 	}
@@ -148,21 +157,24 @@ func (all *Copies) Compare(e *spec.Entry, c *Contents, isOfLeader bool) (found C
 
 // compareCommands takes two copies with different hashes, and reports whether their commands really differ.
 func (found *Comparison) compareCommands(first, c *Contents) bool {
-	one, other := first.command, c.command
-	if one == other { // so a key or a value beside it differs
-		one, other = first.text, c.text
+	if first.IsBlank() && c.IsBlank() { // two ways to write a no-op
+		return false
 	}
-	switch {
-	case first.IsBlank() && c.IsBlank(): // two ways to write a no-op
-	case first.hash == 0, c.hash == 0: // only one copy has a command
-		found.doubt(first, c, "the command is lost, unless only the recording leaves it out")
-	case first.kind != c.kind:
-		// A leader may hold a command as an object, and its followers as bytes.
-		found.doubt(first, c, "write a command in the same form on every server")
-	case differOnlyInZeros(gjson.Parse(one), gjson.Parse(other)):
+	switch first.differenceFrom(c) {
+	case inEmptyParts:
+	case inZeros:
+		found.OmitsZeros = true
 		found.doubt(first, c, "if an absent field means 0 or false, write it in the same way on every server")
-	default:
-		found.First, found.Other = excerpts(one, other)
+	case inForm:
+		found.doubt(first, c, "write a command in the same form on every server")
+	case inPresence:
+		found.doubt(first, c, "the command is lost, unless only the recording leaves it out")
+	case inValue:
+		found.HaveOneForm = first.hasFormOf(c)
+		found.First, found.Other = excerpts(first.command, c.command)
+		if first.command == c.command { // so a key or a value beside it differs
+			found.First, found.Other = excerpts(first.String(), c.String())
+		}
 		return true
 	}
 	return false
@@ -178,34 +190,6 @@ func (all *Copies) Commit(e spec.Entry, term uint64) bool {
 func (all *Copies) WasCommitted(e spec.Entry, term uint64) bool {
 	first := all.placeOfCopy(e.Index)
 	return first.index == e.Index && first.contents.unread == e.Hash && first.contents.committedIn <= term
-}
-
-// differOnlyInZeros reports whether one of two values is the other without some fields that are 0 or false. Many serialisers
-// leave those out, but in some languages an absent field means something else.
-func differOnlyInZeros(a, b gjson.Result) bool {
-	if a.Raw == b.Raw {
-		return true
-	}
-	if !a.IsObject() || !b.IsObject() {
-		return false
-	}
-	ofA, ofB := a.Map(), b.Map()
-	isAbsent := func(_ string, v gjson.Result) bool { return isEmpty(v.Raw) }
-	maps.DeleteFunc(ofA, isAbsent)
-	maps.DeleteFunc(ofB, isAbsent)
-	if len(ofA) < len(ofB) {
-		ofA, ofB = ofB, ofA
-	}
-	for name, v := range ofA {
-		other, isShared := ofB[name]
-		isZero := v.Raw == "0" || v.Raw == "false"
-		if isLeftOut := !isShared && isZero; !isLeftOut && !differOnlyInZeros(v, other) {
-			return false
-		}
-		delete(ofB, name)
-	}
-	return len(ofB) == 0 &&
-		len(ofA) > 0 // otherwise they are two variants without fields
 }
 
 // excerpts shortens two texts to the place where they begin to differ.

@@ -23,7 +23,7 @@ type fields struct {
 
 // add takes a field, and returns its hash. In an entry without the key of a command, any field may be the command.
 func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
-	hash := HashOfValue(o.value.Raw) * (adapters.Hash(o.name) | 1)
+	hash := HashOfValue(o.value.Raw) * hashOfName(o.name)
 	switch {
 	case hash == 0, o.use == names.OfServer && !isText(o.value):
 	case o.use == names.OfCommand, !hasCommand:
@@ -33,6 +33,9 @@ func (f *fields) add(o *otherKey, hasCommand bool) uint64 {
 	}
 	return hash
 }
+
+// hashOfName is odd, so that a product with it loses no bit.
+func hashOfName(name string) uint64 { return adapters.Hash(name) | 1 }
 
 // isText reports whether a value is a string that is no flag, time or count, as that of "createdBy" is.
 func isText(v gjson.Result) bool {

@@ -20,7 +20,6 @@ type Reader struct {
 	mapped       map[string]names.Key
 	hashing      Hashing
 	plans        jsonline.Plans[Plan]
-	keyOfCommand string // see [Reader.usualCommand]
 	recentHashes recentHashes
 }
 
@@ -56,6 +55,7 @@ type Plan struct {
 	IsOpaque            bool        // nothing in it can be read
 
 	command, key, value gjson.Result
+	keyOfCommand        uint64 // a hash of its name
 	others              []otherKey
 	isNoted             bool // see [Plan.TakeOtherKeys]
 }
@@ -92,18 +92,20 @@ func (r *Reader) plan(p *Plan, object gjson.Result) {
 	}
 	if !p.command.Exists() { // a key and a value may stand for the command
 		places[names.Subject], places[names.Value] = &p.key, &p.value
-		p.command = r.usualCommand(object)
 	}
 	for name, v := range object.ForEach {
 		p.IsOpaque = false
-		to := places[r.keyOf(name.Str)]
+		to := places[cmp.Or(r.mapped[name.Str], names.KeyOf(name.Str))]
 		if strings.EqualFold(name.Str, "config") {
 			to = &p.Config
 		}
 		if to != nil && !to.Exists() {
 			*to = v
-		} else if to == nil || to.Index != v.Index { // Index is the offset in the text, so v is not the value that was taken
+		}
+		if to == nil || to.Index != v.Index { // Index is the offset in the text, so v is not the value that was taken
 			p.others = append(p.others, otherKey{strings.Clone(name.Str), v, names.UseOf(name.Str)})
+		} else if to == &p.command {
+			p.keyOfCommand = hashOfName(name.Str)
 		}
 	}
 	p.others = slices.DeleteFunc(p.others, func(o otherKey) bool { return strings.HasPrefix(o.name, "_") }) // the user's own
@@ -115,24 +117,6 @@ func (r *Reader) plan(p *Plan, object gjson.Result) {
 			}
 		}
 	}
-}
-
-func (r *Reader) keyOf(name string) names.Key { return cmp.Or(r.mapped[name], names.KeyOf(name)) }
-
-// usualCommand returns the command of an entry that has several keys for it, such as "op" and "data". Their order may differ between
-// servers, so the one counts that came first in the first such entry.
-func (r *Reader) usualCommand(object gjson.Result) (command gjson.Result) {
-	var keys []string
-	for name := range object.ForEach {
-		if r.keyOf(name.Str) == names.Command {
-			keys = append(keys, name.Str)
-		}
-	}
-	if len(keys) < 2 {
-		return command
-	}
-	r.keyOfCommand = cmp.Or(r.keyOfCommand, strings.Clone(keys[0]))
-	return object.Get(gjson.Escape(r.keyOfCommand))
 }
 
 // planOfItem reads an entry that is no object.
@@ -160,7 +144,7 @@ func planOfItem(item gjson.Result) *Plan {
 // Contents returns those of an item, whose plan is p.
 func (r *Reader) Contents(p *Plan, item string) Contents {
 	key, value := unlessNull(&p.key), unlessNull(&p.value)
-	c := Contents{command: unlessNull(&p.command), kind: p.command.Type, fields: fields{isKnown: true}}
+	c := Contents{command: unlessNull(&p.command), key: key, value: value, keyOfCommand: p.keyOfCommand, kind: p.command.Type, fields: fields{isKnown: true}}
 	if c.kind == gjson.True {
 		c.kind = gjson.False
 	}

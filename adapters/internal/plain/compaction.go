@@ -19,7 +19,7 @@ func (d *decoder) baseOfLog() (base uint64, isKnown bool) {
 	case !d.l.has(names.Log):
 		return 0, true
 	case !d.holds(conventions.Compaction):
-		return 0, d.c.WholeRun || !d.l.listsOnlyTail() // the line of its snapshot may be missing
+		return 0, d.c.WholeRun || !d.l.listsOnlyTail() && !d.mayBeginWithSnapshot() // the line of its snapshot may be missing
 	case !d.l.has(names.SnapshotIndex):
 		return 0, d.needsNoSnapshotIndex()
 	case d.c.Conventions.Denies(conventions.LogAfterSnapshot), d.l.has(names.MessageTerm) && d.l.mayOfferSnapshot(d.l.paths[names.SnapshotIndex]):
@@ -56,6 +56,15 @@ func (d *decoder) needsNoSnapshotIndex() bool {
 // listsOnlyTail reports whether a list without indexes has fewer entries than both the last index and the commit index beside it.
 func (l *line) listsOnlyTail() bool {
 	return l.has(names.OwnLastIndex) && !l.has(names.SnapshotIndex) && !l.listsIndexes() && l.lengthOfList() < min(l.number[names.OwnLastIndex], l.number[names.Commit])
+}
+
+// mayBeginWithSnapshot reports whether the first list of a server in an excerpt is empty beside a commit index, and no list since has shown its place.
+func (d *decoder) mayBeginWithSnapshot() bool {
+	l := d.l
+	if d.c.WholeRun || d.s.logText != "" || !d.isRecorded() || l.hasAny(names.SnapshotIndex, names.OwnLastIndex) || l.listsIndexes() {
+		return false
+	}
+	return l.number[names.Commit] > 0 && l.recordedTerm() > 0 && (l.lengthOfList() == 0 || d.s.hasCompacted)
 }
 
 func (l *line) listsIndexes() bool { return gjson.Get(l.text(names.Log), "0.index").Exists() }
@@ -103,6 +112,9 @@ func (d *decoder) followCompaction() {
 // skipList takes a list whose place is unknown. Wherever it begins, it and the server's last Snapshot must cover what the step has to keep.
 func (d *decoder) skipList() {
 	s := d.s
+	if !d.holds(conventions.Compaction) && d.mayBeginWithSnapshot() {
+		d.raise("first list", fmt.Sprintf(`the log of %s ends before its commit index; if it has a snapshot, add "snapshotIndex"`, d.c.NameOf(s.id)))
+	}
 	s.hasCompacted = true
 	knowsSnapshot := s.lastSnapshot != 0 && s.writes.snapshotIn == 0
 	if kept := d.mustKeep(); knowsSnapshot && kept > 0 && s.lastSnapshot+d.l.lengthOfList() < kept {
@@ -141,11 +153,6 @@ func (d *decoder) guessLogAfterSnapshot(base uint64, length int) {
 	if length > 0 && !d.holds(conventions.LogAfterSnapshot) {
 		d.guess(conventions.LogAfterSnapshot.Guess())
 	}
-}
-
-// mayBeginWithSnapshot reports whether the line has the first list of its server in an excerpt, and a leader has committed entries before that.
-func (d *decoder) mayBeginWithSnapshot() bool {
-	return d.isRecorded() && !d.c.WholeRun && d.s.logText == "" && d.l.number[names.Commit] > 0 && d.l.recordedTerm() > 0
 }
 
 // mayHaveCompacted reports whether a snapshot that no line shows would explain why a log has become shorter than its commit index.

@@ -148,21 +148,6 @@ func (d *decoder) doubtMajority() {
 	}
 }
 
-// appliesBatch reports whether an Apply names no entry, and lastApplied has risen by several committed ones, as it may between any two states.
-func (d *decoder) appliesBatch() bool {
-	applied, namesEntry := d.position(names.Applied), d.l.has(names.Index) || d.l.hasCommand()
-	showsState := d.isLabelled() || d.isAction() && d.l.role != spec.UnknownRole && !d.l.has(names.EntryTerm)
-	return showsState && !namesEntry && applied > d.s.lastApply+1 && applied <= d.position(names.Commit)
-}
-
-// doubtSkippedApply allows that a label without a command stands for several committed entries, if its index skips some.
-func (d *decoder) doubtSkippedApply(index uint64) {
-	mayBeBatch := d.isLabelled() && !d.l.namesAction() && !d.l.hasCommand()
-	if mayBeBatch && index > d.s.lastApply+1 && index <= d.position(names.Commit) {
-		d.doubtEvent()
-	}
-}
-
 // keepsStoredState reports whether c has nothing new, as after a restart.
 func (d *decoder) keepsStoredState(c spec.State) bool {
 	d.readLog(&c)

@@ -24,10 +24,11 @@ func (d *decoder) noteListed(e spec.Entry, text string) {
 	if d.lists == nil {
 		d.lists = entry.NewReader(d.mapping.Keys, d.Hashing())
 	}
-	if e.Kind == spec.NoOp { // it has many spellings
-		text = `"noop"`
+	c := d.lists.Contents(d.lists.PlanOf(text), text)
+	if e.Kind == spec.NoOp && c.Hash() != entry.HashOfNoOps { // events know more spellings of it, such as "type":"noop"
+		c = d.lists.Contents(d.lists.PlanOf(`"noop"`), text)
 	}
-	d.parsed = append(d.parsed, listed{len(d.entries), d.lists.Contents(d.lists.PlanOf(text), text)})
+	d.parsed = append(d.parsed, listed{len(d.entries), c})
 }
 
 // compareListed compares the entries that were just parsed for a log with their first copies. It keeps the hashes of those in an unusual form.
@@ -41,12 +42,12 @@ func (d *decoder) compareListed(log []spec.Entry) {
 		found := d.c.copies.Compare(&asState, c, d.l.role == spec.Leader || d.s.led >= e.Term)
 		d.doubtCopy(*e, found)
 		switch {
-		case found.First != found.Other && found.First != `""` && found.Other != `""`: // a follower may not show what it gets
+		case found.HaveOneForm && found.First != `""` && found.Other != `""`: // a follower may not show what it gets
 			e.Hash, e.HasHash = asState.Hash, true // it is a fault, in whichever form the machine has had the entry
 			d.show(subject{kind: usualHashOf, index: e.Index, term: e.Term}, e.Hash)
-		case !asState.HasHash:
+		case found.OmitsZeros:
 			e.HasHash = false
-		case !e.HasHash && !c.IsBlank() && d.c.isReadFromStart: // an earlier release has not noted the usual hashes
+		case !e.HasHash && asState.HasHash && found.First == found.Other && !c.IsBlank() && d.c.isReadFromStart: // an earlier release has not noted the usual hashes
 			d.unusual = append(d.unusual, asState)
 		}
 	}

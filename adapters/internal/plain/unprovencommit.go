@@ -32,12 +32,12 @@ func (d *decoder) followUnprovenCommit(was recordedState) {
 	case was.leads && s.recorded.leads && s.recorded.commit > max(was.commit, s.inherited):
 		d.noteUnprovenCommit(voters)
 	case !u.awaited.Has(s.id):
-	case s.end != was.end, was.isOutdated, !d.showsLogEnd():
+	case s.end >= u.index, s.end < was.end, was.isOutdated, !d.showsLogEnd():
 		u.awaited.Remove(s.id)
 	case beginsStep:
 		u.awaited.Remove(s.id)
 		if u.mayHold.Remove(s.id); !voters.Quorum(u.mayHold) {
-			d.refute(unproven, fmt.Sprintf("still lacks entry %d, so its yes was not for that", u.index))
+			d.refute(unproven, "still lacks that entry, so its yes was not for it")
 		}
 	}
 }
@@ -51,22 +51,22 @@ func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
 		if s.writes.term == leader.term {
 			acknowledged = s.writes.reach
 		}
+		hidesAnswer := max(s.writes.unansweredIn, s.writes.arrivedIn) >= leader.term // its own lines may lack a yes
 		switch {
 		case s.end >= u.index, s.recorded.isOutdated, s.hasCompacted, // the last two hide where its log ends
 			acknowledged >= u.index && acknowledged != spec.Any: // earlylog.go follows that yes
 			shown.Add(s.id)
-		case acknowledged == spec.Any:
+		case acknowledged == spec.Any, hidesAnswer:
 			u.awaited.Add(s.id)
 		default:
 			continue
 		}
 		u.mayHold.Add(s.id)
 	}
-	d.c.unproven = unprovenCommit{}
 	if conventions.LogsFollowWrites(&d.c.Recording) || voters.Quorum(shown) || !voters.Quorum(u.mayHold) { // the machine can tell
 		return
 	}
 	d.c.unproven = u
 	d.addExcuse(unproven, conventions.UnprovenCommit, fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry",
-		d.c.NameOf(leader.id), u.index, leader.term))
+		d.c.NameOf(leader.id), d.l.number[names.Commit], leader.term))
 }

@@ -22,6 +22,7 @@ type writes struct {
 	offered      uint64 // the highest index that its requests can have had, by the logs of their senders
 	snapshotIn   uint64 // the last term in which a line has passed a snapshot
 	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
+	arrivedIn    uint64 // the last term in which a leader has received its yes
 	endShownIn   uint64 // the last term in which a line has shown the end of the log
 }
 
