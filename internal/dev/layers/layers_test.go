@@ -45,12 +45,13 @@ var may = map[string][]string{
 	"names":       {"ingest", "spec"},                                             // adapters/internal/names
 	"fragment":    {"ingest"},                                                     // adapters/internal/fragment
 	"header":      {"skipped", "names", "oldnames", "ingest", "adapters", "spec"}, // adapters/internal/header
-	"recording":   {"header", "fragment", "names", "plain", "adapters", "adapters/*", "ingest", "spec"},
-	"plain":       {"header", "fragment", "names", "adapters", "ingest", "spec"},    // adapters/internal/plain, the adapter for plain JSON
-	"startover":   {"spec"},                                                         // internal/startover
-	"envelope":    {},                                                               // adapters/internal/envelope
-	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"}, // adapters/internal/rows
-	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},         // adapters/internal/draft
+	"entry":       {"names", "adapters", "spec"},                                  // adapters/internal/entry
+	"recording":   {"entry", "header", "fragment", "names", "plain", "adapters", "adapters/*", "ingest", "spec"},
+	"plain":       {"entry", "header", "fragment", "names", "adapters", "ingest", "spec"}, // adapters/internal/plain, the adapter for plain JSON
+	"startover":   {"spec"},                                                               // internal/startover
+	"envelope":    {},                                                                     // adapters/internal/envelope
+	"rows":        {"startover", "envelope", "names", "adapters", "ingest", "spec"},       // adapters/internal/rows
+	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"},               // adapters/internal/draft
 	"adapters/*":  {"calltext", "header", "envelope", "rows", "draft", "fragment", "dumps", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},                 // internal/asked
 	"jepsen":      {},                 // internal/jepsen
