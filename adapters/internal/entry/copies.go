@@ -100,7 +100,7 @@ func (all *Copies) findOrAddCopy(e *spec.Entry, c *Contents) *firstCopy {
 type Comparison struct {
 	Doubts       []Doubt
 	First, Other string // excerpts of their commands, if those really differ
-	HaveOneForm  bool   // those have the same parts and types, and the first is known whole
+	IsSure       bool   // they differ in a value of one type, and not only in the parts that they have
 	OmitsZeros   bool   // their commands have one form, and differ only in that
 }
 
@@ -160,7 +160,8 @@ func (found *Comparison) compareCommands(first, c *Contents) bool {
 	if first.IsBlank() && c.IsBlank() { // two ways to write a no-op
 		return false
 	}
-	switch first.differenceFrom(c) {
+	worst, isSure := first.differenceFrom(c)
+	switch worst {
 	case inEmptyParts:
 	case inZeros:
 		found.OmitsZeros = true
@@ -170,7 +171,7 @@ func (found *Comparison) compareCommands(first, c *Contents) bool {
 	case inPresence:
 		found.doubt(first, c, "the command is lost, unless only the recording leaves it out")
 	case inValue:
-		found.HaveOneForm = first.hasFormOf(c)
+		found.IsSure = isSure
 		found.First, found.Other = excerpts(first.command, c.command)
 		if first.command == c.command { // so a key or a value beside it differs
 			found.First, found.Other = excerpts(first.String(), c.String())

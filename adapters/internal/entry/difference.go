@@ -22,8 +22,18 @@ const (
 
 // isReordered reports whether two copies have the same fields, and another of them was taken for the command, as of "op" and "data".
 func (c *Contents) isReordered(other *Contents) bool {
-	sum := func(c *Contents) uint64 { return c.unread + HashOfValue(c.command)*c.keyOfCommand }
-	return c.hasOtherKey(other) && c.key == other.key && c.value == other.value && sum(c) == sum(other)
+	hasSameRest := HashOfValue(c.key) == HashOfValue(other.key) && HashOfValue(c.value) == HashOfValue(other.value) &&
+		isSubset(c.fields.optional, other.fields.optional) && isSubset(other.fields.optional, c.fields.optional)
+	return c.hasOtherKey(other) && hasSameRest && c.sumOfFields() == other.sumOfFields()
+}
+
+// sumOfFields counts the command as one of the fields that all copies must have.
+func (c *Contents) sumOfFields() uint64 {
+	hash := HashOfValue(c.command)
+	if len(c.command) >= maxText && c.key+c.value == "" { // its end may not be kept
+		hash = c.hash
+	}
+	return c.fields.ofAll + hash*c.keyOfCommand
 }
 
 // hasOtherKey reports whether two commands are known to stand under different keys.
@@ -31,20 +41,29 @@ func (c *Contents) hasOtherKey(other *Contents) bool {
 	return c.keyOfCommand != other.keyOfCommand && c.keyOfCommand != 0 && other.keyOfCommand != 0
 }
 
-func (c *Contents) differenceFrom(other *Contents) difference {
+// parts returns the values that make up the command, each as JSON or empty.
+func (c *Contents) parts() [3]string { return [...]string{c.command, c.key, c.value} }
+
+// differenceFrom compares the first copy of an entry with another. isSure says that a value differs which has one type in both,
+// and is known whole or is a string.
+func (c *Contents) differenceFrom(other *Contents) (worst difference, isSure bool) {
+	own, others := c.parts(), other.parts()
 	switch {
 	case c.hash == 0, other.hash == 0:
-		return inPresence
-	case c.kind != other.kind, c.hasOtherKey(other):
-		return inForm
+		return inPresence, false
+	case c.kind != other.kind, c.hasOtherKey(other) && c.unread != 0 && other.unread != 0: // each may have both keys
+		return inForm, false
+	case !c.fields.isKnown && c.command == other.command: // release 2195d052 has saved the key and the value only within the entry
+		own, others = [3]string{c.text}, [3]string{other.text}
+	case !c.fields.isKnown:
+		others = [3]string{other.command}
 	}
-	return max(differenceOfParts(c.command, other.command), differenceOfParts(c.key, other.key), differenceOfParts(c.value, other.value))
-}
-
-// hasFormOf reports whether the parts of two commands have the same types. The end of a long part is not kept, and may have had a zero.
-func (c *Contents) hasFormOf(other *Contents) bool {
-	isAlike := func(a, b string) bool { return len(a) < maxText && typeOf(a) == typeOf(b) }
-	return isAlike(c.command, other.command) && isAlike(c.key, other.key) && isAlike(c.value, other.value)
+	for i := range own {
+		found, kind := differenceOfParts(own[i], others[i]), typeOf(own[i])
+		isKept := len(own[i]) < maxText || kind == gjson.String // otherwise its end may have had a zero
+		worst, isSure = max(worst, found), isSure || found == inValue && isKept && kind == typeOf(others[i])
+	}
+	return worst, isSure
 }
 
 // typeOf returns the JSON type of a value. False stands for both truth values.

@@ -10,46 +10,56 @@ import (
 // appliesBatch adds the entries that a line with the state c applies up to the index last, and reports whether they are a batch.
 func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 	l, s := d.l, d.s
-	if l.hasCommand() || last <= s.lastApply+1 || !d.isLabelled() && !d.isAction() {
+	isCommitted := last <= max(d.position(names.Commit), s.commit) // otherwise the rules must see that entry
+	if l.hasCommand() || last <= s.lastApply+1 || !isCommitted || !d.isLabelled() && !d.isAction() {
 		return false
 	}
-	switch entries := d.appliedEntries(last); {
+	entries, count := d.appliedEntries(last)
+	switch {
 	case entries != nil:
 		for _, e := range entries {
 			a := d.add(spec.Apply)
 			a.After.Has, a.After.CommitIndex = c.Has&spec.HasCommit, c.CommitIndex
-			a.Index, a.Term, a.Entries = e.Index, e.Term, append(a.Entries, e)
+			a.Index, a.Term, a.Entries, a.HashedApart = e.Index, e.Term, append(a.Entries, e), true // it may write commands in its own way
 		}
-	case l.has(names.Index), last > max(d.position(names.Commit), s.commit):
+	case count > 1: // the others may be no-ops
+	case l.has(names.Index), (count == 1 || l.has(names.EntryTerm)) && !d.isLabelled():
 		return false
-	case l.has(names.EntryTerm) && !d.isLabelled(): // otherwise it has only lastApplied, which may rise by several entries, as between two states
-		return false
+	default: // lastApplied may rise by several entries, as between two states
+	}
+	if term := l.number[names.EntryTerm]; term != 0 && l.has(names.Index) && !l.has(names.Entries) {
+		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: last - 1}
+		return false // that is the term of its last entry
 	}
 	s.lastApply = last
 	d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: last}
 	return true
 }
 
-// appliedEntries returns the entries that a line lists up to the index last, or else the first of them. It returns nil if the line
-// does not say where they begin.
-func (d *decoder) appliedEntries(last uint64) []spec.Entry {
-	first := d.position(names.FirstIndex)
-	if d.l.has(names.Entries) {
-		entries := d.list(names.Entries)
-		n := uint64(len(entries))
-		if n == 0 || n > last-d.s.lastApply || d.l.has(names.FirstIndex) && first+n-1 != last { // it may be the whole log
-			return nil
-		}
-		number(entries, last-n+1)
-		return entries
+// appliedEntries returns how many entries a line applies up to the index last, or 0 if it does not say. It returns those entries if their
+// places are known, or else the first. A list or a count that includes applied entries may describe the whole log.
+func (d *decoder) appliedEntries(last uint64) (entries []spec.Entry, count uint64) {
+	l, applied := d.l, d.s.lastApply
+	first, count := d.position(names.FirstIndex), l.number[names.Count]
+	if l.has(names.Entries) {
+		entries = d.list(names.Entries)
+		count = uint64(len(entries))
 	}
-	if !d.l.has(names.FirstIndex) {
-		first = last + 1 - min(d.l.number[names.Count], last)
+	switch {
+	case count > last-applied:
+		return nil, 0
+	case len(entries) > 0 && entries[0].Index != 0:
+		return entries, count
+	case !l.has(names.FirstIndex) && count == last-applied:
+		first = applied + 1
+	case first <= applied, first >= last:
+		return nil, count
 	}
-	if first <= d.s.lastApply || first >= last { // it may be where the log begins, or its length
-		return nil
+	if len(entries) == 0 || first+count-1 != last {
+		return []spec.Entry{{Index: first}}, count
 	}
-	return []spec.Entry{{Index: first}}
+	number(entries, first)
+	return entries, count
 }
 
 // doubtSkippedApply allows that a label without a command stands for several committed entries, if its index skips some.

@@ -42,7 +42,7 @@ func (d *decoder) compareListed(log []spec.Entry) {
 		found := d.c.copies.Compare(&asState, c, d.l.role == spec.Leader || d.s.led >= e.Term)
 		d.doubtCopy(*e, found)
 		switch {
-		case found.HaveOneForm && found.First != `""` && found.Other != `""`: // a follower may not show what it gets
+		case found.IsSure && found.First != `""` && found.Other != `""`: // a follower may not show what it gets
 			e.Hash, e.HasHash = asState.Hash, true // it is a fault, in whichever form the machine has had the entry
 			d.show(subject{kind: usualHashOf, index: e.Index, term: e.Term}, e.Hash)
 		case found.OmitsZeros:
@@ -61,8 +61,7 @@ func (d *decoder) doubtCopy(e spec.Entry, found entry.Comparison) {
 	}
 	if found.First != found.Other {
 		conventions.NoteCommands(&d.c.Recording, e.Index, found.First, found.Other)
-		d.raise(about, fmt.Sprintf(`entry %d@%d has %s here, and %s in an earlier state; put all that must be equal under "command"`,
-			e.Index, e.Term, found.Other, found.First))
+		d.raise(about, fmt.Sprintf("entry %d@%d has %s here, and %s in an earlier state", e.Index, e.Term, found.Other, found.First))
 	}
 }
 

@@ -25,7 +25,7 @@ func (d *decoder) followUnprovenCommit(was recordedState) {
 	s, e, u := d.s, d.l.event, &d.c.unproven
 	voters := d.c.ConfigOf(d.c.Voters)
 	knowsVoters := voters != nil && d.holds(conventions.FixedVoters) && d.c.changeLabel == ""
-	beginsStep := e.Receives || e.Step == names.Timeout // another line may be part of the step that writes
+	beginsStep := e.Receives || e.Step == names.Timeout || e.Step == names.Restart // another line may be part of the step that writes
 	switch {
 	case !d.c.WholeRun || !d.c.Counted || !knowsVoters:
 		*u = unprovenCommit{}
