@@ -218,7 +218,7 @@ func (a *Action) neededIndex() uint64 {
 func (m *Machine) implyAnswers(s *server, a *Action) {
 	m.noteRoleInTerm(s, a)
 	if a.answersLeader() && a.Message.Has&MsgMatch == 0 && !a.Message.refuses() {
-		s.lines.hideMatch()
+		s.lines.hideMatch(m.ref)
 	}
 	if m.missing.linesOf(ShowsReceives) { // then any answer is possible anyway
 		return

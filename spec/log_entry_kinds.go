@@ -1,6 +1,9 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import (
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
 
 // This file remembers which recent entries are commands or signatures. With [Profile.AppliesCommandsOnly], a state machine may
 // skip a no-op but never a command. With [Profile.SignedCommits], elections compare the last signatures.
@@ -51,6 +54,9 @@ func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what 
 		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", m.written(skipped.index)))
 		b.Allowed = sprintf("applying entry %d first", m.written(skipped.index))
 		b.About = "skipped command"
+		if m.by.basis() == hidden.LastOfBatch {
+			b.Doubt(`the line stands for a batch; log its "fromIndex", or the command of each entry`)
+		}
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}
 	return true

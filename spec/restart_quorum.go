@@ -131,7 +131,7 @@ func (m *Machine) promiseEarlierCount(s *server, n uint64) {
 func (m *Machine) lostCopy(s *server, term uint64, t Tip) bool {
 	has := func(l *Log) Truth { return m.hasPrefix(l, t) }
 	recording := &m.Group.Recording
-	mayPrecedeWrite := s.lines.hasHiddenMatch && conventions.HasWholeStates(recording) && !conventions.LogsFollowWrites(recording)
+	mayPrecedeWrite := s.lines.hiddenMatch == s.lines.last && conventions.HasWholeStates(recording) && !conventions.LogsFollowWrites(recording)
 	if mayPrecedeWrite || !m.canJudgeLoss(s, term) || s.logs.is(has) != Fails {
 		return false
 	}

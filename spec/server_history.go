@@ -20,7 +20,7 @@ type lines struct {
 	truncation       Bound // the last cut of its log; it removed no entry before N-1, since a line may name the last entry that stays
 	isStartInferred  bool  // no line states the restart at start
 	hasAnsweredAhead bool  // a recorded RPC has shown a vote or a copy that its last state lacks
-	hasHiddenMatch   bool  // since its last restart, it has said yes without a matchIndex
+	hiddenMatch      Ref   // its last yes without a matchIndex
 }
 
 // begin opens a line of the server. A state catches up with its recorded RPCs.
@@ -28,7 +28,6 @@ func (l *lines) begin(isState bool) { l.any, l.hasAnsweredAhead = true, l.hasAns
 func (l *lines) end(at Ref)         { l.last = at }
 
 func (l *lines) restart(by Mark, isCertain bool) {
-	l.hasHiddenMatch = false
 	l.start, l.isStartInferred = by.Ref, !isCertain || by.basis() == hidden.ResetCommit
 	if !isCertain {
 		l.assumedStart = by.Ref
@@ -38,7 +37,7 @@ func (l *lines) restart(by Mark, isCertain bool) {
 func (l *lines) showLog(at Ref)            { l.log = at }
 func (l *lines) showLogInTerm(term uint64) { l.logTerm = term }
 func (l *lines) showTruncation(from Bound) { l.truncation = from }
-func (l *lines) hideMatch()                { l.hasHiddenMatch = true }
+func (l *lines) hideMatch(at Ref)          { l.hiddenMatch = at }
 func (l *lines) showAnswerAhead()          { l.hasAnsweredAhead = true }
 
 // campaigns holds the elections that a server has begun, and the logs that it has offered in them.

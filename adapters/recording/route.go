@@ -56,7 +56,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
 		p.isAction = s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
-		p.hasEntry = s.HasEntry
+		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
 	return false
@@ -90,7 +90,7 @@ func (r *reader) noteRecording(l *line, text []byte) {
 		r.keepsStates = gjson.GetBytes(text, "conventions.inOrder").Bool()
 	case l.shape != ofState:
 		r.keepsStates, r.hasMarker = l.isOnlyOfCalls(text), r.hasMarker || l.shape == ofCall
-	case l.hasKeysOfRecording(), l.hasUnnamedStep(), r.hasMarker && l.documented.has(keyTerm):
+	case l.hasKeysOfRecording(), l.hasUnnamedStep(), r.hasMarker && l.hasTermOfState():
 		r.keepsStates = true
 	case l.role == spec.Candidate && !r.hasCandidate: // later ones may have any label, such as "Tick"
 		r.hasCandidate, r.keepsStates = true, !slices.ContainsFunc(l.labels[:], namesStep)
@@ -109,8 +109,10 @@ func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != 
 func (l *line) hasKeysOfRecording() bool {
 	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
 	const common = 1<<keySeq | 1<<keySnapshotIndex
-	return l.keys&sure != 0 || l.documented.has(keyTerm) && (l.keys&common != 0 || l.documented.has(keyLastIndex) && !l.has(keyLog))
+	return l.keys&sure != 0 || l.hasTermOfState() && (l.keys&common != 0 || l.documented.has(keyLastIndex) && !l.has(keyLog))
 }
+
+func (l *line) hasTermOfState() bool { return l.documented.has(keyTerm) && !l.hasOwnTerm }
 
 // hasUnnamedStep reports whether a state follows a step, and has no label. Among events, only an initial state lacks one.
 func (l *line) hasUnnamedStep() bool {

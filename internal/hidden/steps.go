@@ -15,6 +15,7 @@ const (
 	KnownLeader        // a received heartbeat stands for a line that says who leads
 	ResetCommit        // a restart is inferred from a commit index that has fallen to 0
 	InitialState       // a change of role stands for the role in which a process starts
+	LastOfBatch        // the index of an Apply may be the last of several
 )
 
 func (o *Origin) origin() *Origin { return o }

@@ -41,7 +41,8 @@ func TestALongCommandIsKnownOnlyByItsHash(t *testing.T) {
 		isSame, isSure bool
 	}{
 		{`{"data":"` + long + `","op":"put"}`, `{"op":"put","data":"` + long + `"}`, true, false},
-		{`{"command":"` + long + `a"}`, `{"command":"` + long + `b"}`, false, true},
+		{`{"command":"a` + long + `"}`, `{"command":"b` + long + `"}`, false, true},
+		{`{"key":"` + long + `","value":0}`, `{"key":"` + long + `"}`, false, false},
 		{`{"command":{"v":"` + long + `","n":0}}`, `{"command":{"v":"` + long + `"}}`, false, false},
 	} {
 		var all Copies

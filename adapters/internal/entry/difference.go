@@ -2,6 +2,7 @@ package entry
 
 import (
 	"maps"
+	"strings"
 
 	"github.com/tidwall/gjson"
 )
@@ -45,13 +46,13 @@ func (c *Contents) hasOtherKey(other *Contents) bool {
 func (c *Contents) parts() [3]string { return [...]string{c.command, c.key, c.value} }
 
 // differenceFrom compares the first copy of an entry with another. isSure says that a value differs which has one type in both,
-// and is known whole or is a string.
+// in a part that is kept.
 func (c *Contents) differenceFrom(other *Contents) (worst difference, isSure bool) {
 	own, others := c.parts(), other.parts()
 	switch {
 	case c.hash == 0, other.hash == 0:
 		return inPresence, false
-	case c.kind != other.kind, c.hasOtherKey(other) && c.unread != 0 && other.unread != 0: // each may have both keys
+	case c.kind != other.kind, c.hasOtherKey(other) && c.unread|other.unread != 0: // one may have both keys
 		return inForm, false
 	case !c.fields.isKnown && c.command == other.command: // release 2195d052 has saved the key and the value only within the entry
 		own, others = [3]string{c.text}, [3]string{other.text}
@@ -60,7 +61,7 @@ func (c *Contents) differenceFrom(other *Contents) (worst difference, isSure boo
 	}
 	for i := range own {
 		found, kind := differenceOfParts(own[i], others[i]), typeOf(own[i])
-		isKept := len(own[i]) < maxText || kind == gjson.String // otherwise its end may have had a zero
+		isKept := len(own[i]) < maxText || kind == gjson.String && !strings.HasPrefix(others[i], own[i]) // the end of a long one is unknown
 		worst, isSure = max(worst, found), isSure || found == inValue && isKept && kind == typeOf(others[i])
 	}
 	return worst, isSure

@@ -7,13 +7,19 @@ import (
 
 // The action Apply takes one entry. But many programs write one line for all that they have applied at a time, which must not read as a skip.
 
-// appliesBatch adds the entries that a line with the state c applies up to the index last, and reports whether they are a batch.
+// mayBeBatch reports whether a line without a command skips some entries before the index last, and all of them are committed.
+func (d *decoder) mayBeBatch(last uint64) bool {
+	l, s := d.l, d.s
+	commit := max(d.position(names.Commit), s.commit)
+	if !l.has(names.Commit) {
+		commit = max(commit, s.told.allowed)
+	}
+	return !l.hasCommand() && last > s.lastApply+1 && last <= commit && (d.isLabelled() || d.isAction())
+}
+
+// appliesBatch adds the entries that such a line with the state c applies, and reports whether it shows that they are a batch.
 func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 	l, s := d.l, d.s
-	isCommitted := last <= max(d.position(names.Commit), s.commit) // otherwise the rules must see that entry
-	if l.hasCommand() || last <= s.lastApply+1 || !isCommitted || !d.isLabelled() && !d.isAction() {
-		return false
-	}
 	entries, count := d.appliedEntries(last)
 	switch {
 	case entries != nil:
@@ -22,8 +28,7 @@ func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 			a.After.Has, a.After.CommitIndex = c.Has&spec.HasCommit, c.CommitIndex
 			a.Index, a.Term, a.Entries, a.HashedApart = e.Index, e.Term, append(a.Entries, e), true // it may write commands in its own way
 		}
-	case count > 1: // the others may be no-ops
-	case l.has(names.Index), (count == 1 || l.has(names.EntryTerm)) && !d.isLabelled():
+	case l.has(names.Index), (count == 1 || l.has(names.EntryTerm) || l.has(names.FirstIndex)) && !d.isLabelled():
 		return false
 	default: // lastApplied may rise by several entries, as between two states
 	}
@@ -60,12 +65,4 @@ func (d *decoder) appliedEntries(last uint64) (entries []spec.Entry, count uint6
 	}
 	number(entries, first)
 	return entries, count
-}
-
-// doubtSkippedApply allows that a label without a command stands for several committed entries, if its index skips some.
-func (d *decoder) doubtSkippedApply(index uint64) {
-	mayBeBatch := d.isLabelled() && !d.l.namesAction() && !d.l.hasCommand()
-	if mayBeBatch && index > d.s.lastApply+1 && index <= d.position(names.Commit) {
-		d.doubtEvent()
-	}
 }

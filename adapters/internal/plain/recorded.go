@@ -147,6 +147,9 @@ func (d *decoder) followRecordedState() {
 	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
 	}
+	if !restarts {
+		d.testFallingCommit(was.commit)
+	}
 	if d.showsSnapshot() {
 		d.followSnapshot(was)
 	}
@@ -197,6 +200,17 @@ func (d *decoder) testOwnEntries() {
 			d.raise("entry ahead", fmt.Sprintf("%s leads term %d without entry %d of that term, which %s has shown",
 				d.c.NameOf(s.id), s.term, follower.end, d.c.NameOf(follower.id)))
 		}
+	}
+}
+
+// testFallingCommit doubts a commit index that falls, if its server logs no messages. The machine would assume a late request, as raft.tla
+// allows. Among states, only the header allows that. A fall to 0 suggests a restart.
+func (d *decoder) testFallingCommit(was uint64) {
+	s := d.s
+	falls := s.recorded.commit < was && s.recorded.commit > 0 && s.recorded.openLabel == ""
+	if falls && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {
+		d.raise("falling commit", fmt.Sprintf("the commit index of %s falls, and no line shows a late request; log the messages, or allow it with commitMayFall",
+			d.c.NameOf(s.id)))
 	}
 }
 
