@@ -1,34 +1,42 @@
 package plain
 
 import (
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // The action Apply takes one entry. But many programs write one line for all that they have applied at a time, which must not read as a skip.
 
-// mayBeBatch reports whether a line without a command skips some entries before the index last, and all of them are committed.
+// mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {
 	l, s := d.l, d.s
 	commit := max(d.position(names.Commit), s.commit)
 	if !l.has(names.Commit) {
 		commit = max(commit, s.told.allowed)
 	}
-	return !l.hasCommand() && last > s.lastApply+1 && last <= commit && (d.isLabelled() || d.isAction())
+	return last > s.lastApply+1 && last <= commit && (d.isLabelled() || d.isAction()) && !d.appliesOnly(last)
+}
+
+// appliesOnly reports whether a line says that it applies just the entry at an index.
+func (d *decoder) appliesOnly(index uint64) bool {
+	l := d.l
+	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
+	return l.hasCommand() || count == 1 || l.has(names.FirstIndex) && d.position(names.FirstIndex) == index
 }
 
 // appliesBatch adds the entries that such a line with the state c applies, and reports whether it shows that they are a batch.
 func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 	l, s := d.l, d.s
-	entries, count := d.appliedEntries(last)
-	switch {
+	switch entries := d.appliedEntries(last); {
 	case entries != nil:
 		for _, e := range entries {
 			a := d.add(spec.Apply)
 			a.After.Has, a.After.CommitIndex = c.Has&spec.HasCommit, c.CommitIndex
 			a.Index, a.Term, a.Entries, a.HashedApart = e.Index, e.Term, append(a.Entries, e), true // it may write commands in its own way
 		}
-	case l.has(names.Index), (count == 1 || l.has(names.EntryTerm) || l.has(names.FirstIndex)) && !d.isLabelled():
+	case l.has(names.Index), l.hasAny(names.EntryTerm, names.FirstIndex) && !d.isLabelled():
 		return false
 	default: // lastApplied may rise by several entries, as between two states
 	}
@@ -41,9 +49,9 @@ func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 	return true
 }
 
-// appliedEntries returns how many entries a line applies up to the index last, or 0 if it does not say. It returns those entries if their
-// places are known, or else the first. A list or a count that includes applied entries may describe the whole log.
-func (d *decoder) appliedEntries(last uint64) (entries []spec.Entry, count uint64) {
+// appliedEntries returns the entries that a line applies up to the index last, or only the first, or nil if it does not say where they
+// begin. A list or a count that includes applied entries may describe the whole log.
+func (d *decoder) appliedEntries(last uint64) (entries []spec.Entry) {
 	l, applied := d.l, d.s.lastApply
 	first, count := d.position(names.FirstIndex), l.number[names.Count]
 	if l.has(names.Entries) {
@@ -52,17 +60,17 @@ func (d *decoder) appliedEntries(last uint64) (entries []spec.Entry, count uint6
 	}
 	switch {
 	case count > last-applied:
-		return nil, 0
+		return nil
 	case len(entries) > 0 && entries[0].Index != 0:
-		return entries, count
+		return entries
 	case !l.has(names.FirstIndex) && count == last-applied:
 		first = applied + 1
 	case first <= applied, first >= last:
-		return nil, count
+		return nil
 	}
 	if len(entries) == 0 || first+count-1 != last {
-		return []spec.Entry{{Index: first}}, count
+		return []spec.Entry{{Index: first}}
 	}
 	number(entries, first)
-	return entries, count
+	return entries
 }

@@ -147,7 +147,7 @@ func (d *decoder) followRecordedState() {
 	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
 	}
-	if !restarts {
+	if !restarts && !was.isOutdated && d.c.WholeRun { // no restart lacks its line
 		d.testFallingCommit(was.commit)
 	}
 	if d.showsSnapshot() {
