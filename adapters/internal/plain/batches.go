@@ -22,8 +22,11 @@ func (d *decoder) mayBeBatch(last uint64) bool {
 // appliesOnly reports whether a line says that it applies just the entry at an index.
 func (d *decoder) appliesOnly(index uint64) bool {
 	l := d.l
+	if l.has(names.FirstIndex) {
+		return l.hasCommand() || d.position(names.FirstIndex) == index
+	}
 	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
-	return l.hasCommand() || count == 1 || l.has(names.FirstIndex) && d.position(names.FirstIndex) == index
+	return l.hasCommand() || count == 1 && l.has(names.Index) // lastApplied may also have passed a no-op
 }
 
 // appliesBatch adds the entries that such a line with the state c applies, and reports whether it shows that they are a batch.
@@ -36,7 +39,7 @@ func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 			a.After.Has, a.After.CommitIndex = c.Has&spec.HasCommit, c.CommitIndex
 			a.Index, a.Term, a.Entries, a.HashedApart = e.Index, e.Term, append(a.Entries, e), true // it may write commands in its own way
 		}
-	case l.has(names.Index), l.hasAny(names.EntryTerm, names.FirstIndex) && !d.isLabelled():
+	case l.has(names.Index), l.hasAny(names.EntryTerm, names.FirstIndex, names.Count, names.Entries) && !d.isLabelled():
 		return false
 	default: // lastApplied may rise by several entries, as between two states
 	}

@@ -112,7 +112,7 @@ func (d *decoder) followRecordedState() {
 	l, s, was := d.l, d.s, d.s.recorded
 	restarts := l.event.Step.Topic() == names.OfProcess
 	if restarts {
-		s.recorded.applied = 0
+		s.recorded.applied, s.keptCommit = 0, 0
 	}
 	if !d.isRecorded() {
 		s.recorded.isOutdated = true
@@ -147,9 +147,7 @@ func (d *decoder) followRecordedState() {
 	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
 	}
-	if !restarts && !was.isOutdated && d.c.WholeRun { // no restart lacks its line
-		d.testFallingCommit(was.commit)
-	}
+	d.testFallingCommit()
 	if d.showsSnapshot() {
 		d.followSnapshot(was)
 	}
@@ -204,11 +202,12 @@ func (d *decoder) testOwnEntries() {
 }
 
 // testFallingCommit doubts a commit index that falls, if its server logs no messages. The machine would assume a late request, as raft.tla
-// allows. Among states, only the header allows that. A fall to 0 suggests a restart.
-func (d *decoder) testFallingCommit(was uint64) {
-	s := d.s
-	falls := s.recorded.commit < was && s.recorded.commit > 0 && s.recorded.openLabel == ""
-	if falls && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {
+// allows. Among states, only the header allows that. A fall to 0 suggests a restart, and so does any if lines may be missing.
+func (d *decoder) testFallingCommit() {
+	s, commit := d.s, d.s.recorded.commit
+	falls := commit < s.keptCommit && commit > 0 && s.recorded.openLabel == ""
+	s.keptCommit = commit
+	if falls && d.c.Complete && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {
 		d.raise("falling commit", fmt.Sprintf("the commit index of %s falls, and no line shows a late request; log the messages, or allow it with commitMayFall",
 			d.c.NameOf(s.id)))
 	}

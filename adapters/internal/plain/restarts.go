@@ -178,5 +178,5 @@ func (d *decoder) restart(c spec.State) {
 func (s *server) restart(guesses []conventions.Guess) {
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
 	s.hasStopped, s.restartsNext, s.inherited, s.lastApply = false, false, 0, 0
-	s.recorded.applied, s.recorded.openLabel = 0, ""
+	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
 }
