@@ -61,7 +61,7 @@ func (n *numbered) add(line numberedLine) {
 }
 
 // countAnew begins a new count of the server's lines. A batch that is sent again may still bring lines of the former one.
-func (s *server) countAnew() { s.formerCount, s.numbered = s.numbered, nil }
+func (s *server) countAnew() { s.formerCount, s.numbered, s.hasWrapped = s.numbered, nil, false }
 
 // readSeq gives the action its number. It reports whether the line is a copy, which must not be read. Every other line is.
 func (r *stateReader) readSeq() (isCopy bool) {
@@ -91,13 +91,16 @@ func (r *stateReader) readSeq() (isCopy bool) {
 		c.steps++
 	case seq == last+1:
 		c.steps++
+	case seq > last && r.s.hasWrapped && slices.Contains(r.s.formerCount, line):
+		return true // without a number, which the replay would take for a gap
 	case seq > last:
 		c.jumps++
 		flags = r.flagsOfJump(line)
 	case seq == last && isAlike && !mayPrecedeRestart: // reading the same state again does no harm
 		return false
-	case seq == 0 && !isAlike && r.hasWrapped(last):
+	case seq == 0 && !isAlike && r.isOverflow(last):
 		r.s.countAnew()
+		r.s.hasWrapped = true
 	case !isAlike && (seq == last || !c.areLineNumbers()):
 		c.isOtherKind = true
 		return false
@@ -117,9 +120,9 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	return false
 }
 
-// hasWrapped reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of a byte, or of more bits or
+// isOverflow reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of a byte, or of more bits or
 // digits, so that no line is missing, and the state must have a commit index that a restart would reset.
-func (r *stateReader) hasWrapped(last uint64) bool {
+func (r *stateReader) isOverflow(last uint64) bool {
 	isFull := last&(last+1) == 0 || strings.Trim(strconv.FormatUint(last, 10), "9") == ""
 	return isFull && last >= math.MaxUint8 && r.numbers[keyCommit] >= max(r.s.CommitIndex, 1)
 }

@@ -206,7 +206,9 @@ func (d *decoder) testOwnEntries() {
 func (d *decoder) testFallingCommit() {
 	s, commit := d.s, d.s.recorded.commit
 	falls := commit < s.keptCommit && commit > 0 && s.recorded.openLabel == ""
-	s.keptCommit = commit
+	if d.l.event.Step.Topic() != names.OfProcess { // that line may show the state before the crash
+		s.keptCommit = commit
+	}
 	if falls && d.c.Complete && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {
 		d.raise("falling commit", fmt.Sprintf("the commit index of %s falls, and no line shows a late request; log the messages, or allow it with commitMayFall",
 			d.c.NameOf(s.id)))

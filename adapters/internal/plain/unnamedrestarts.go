@@ -18,7 +18,7 @@ func (d *decoder) addPendingRestart() {
 	l, s := d.l, d.s
 	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
 	d.c.hasMarkers = d.c.hasMarkers || s.restartsNext
-	s.restartsNext = s.restartsNext || s.unfinished.kind == loading && d.isLabelled()
+	s.restartsNext = s.restartsNext || (s.unfinished.kind == loading || l.saysRestart && !isOfProcess) && d.isLabelled()
 	if hasStopped && !isOfProcess && d.isLabelled() { // in another role, it has only been paused
 		hasLostCommit := l.role == spec.Candidate && d.position(names.Commit) < s.commit
 		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
