@@ -91,7 +91,7 @@ func (r *stateReader) readSeq() (isCopy bool) {
 		c.steps++
 	case seq == last+1:
 		c.steps++
-	case seq > last && r.s.hasWrapped && slices.Contains(r.s.formerCount, line):
+	case seq > last && r.s.hasWrapped && !r.restarts && slices.Contains(r.s.formerCount, line):
 		return true // without a number, which the replay would take for a gap
 	case seq > last:
 		c.jumps++

@@ -206,7 +206,7 @@ func (d *decoder) testOwnEntries() {
 func (d *decoder) testFallingCommit() {
 	s, commit := d.s, d.s.recorded.commit
 	falls := commit < s.keptCommit && commit > 0 && s.recorded.openLabel == ""
-	if d.l.event.Step.Topic() != names.OfProcess { // that line may show the state before the crash
+	if d.l.event.Step.Topic() != names.OfProcess || d.use.showsAfter&spec.HasCommit != 0 { // otherwise it may show the state before the crash
 		s.keptCommit = commit
 	}
 	if falls && d.c.Complete && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {

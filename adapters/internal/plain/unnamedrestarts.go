@@ -18,7 +18,7 @@ func (d *decoder) addPendingRestart() {
 	l, s := d.l, d.s
 	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
 	d.c.hasMarkers = d.c.hasMarkers || s.restartsNext
-	s.restartsNext = s.restartsNext || (s.unfinished.kind == loading || l.saysRestart && !isOfProcess) && d.isLabelled()
+	s.restartsNext = s.restartsNext || (s.unfinished.kind == loading || d.confirmsRestartLabel()) && d.isLabelled()
 	if hasStopped && !isOfProcess && d.isLabelled() { // in another role, it has only been paused
 		hasLostCommit := l.role == spec.Candidate && d.position(names.Commit) < s.commit
 		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
@@ -35,6 +35,15 @@ func (d *decoder) addPendingRestart() {
 		d.add(spec.Restart)
 		s.restart(d.guesses)
 	}
+}
+
+// confirmsRestartLabel reports whether a label beside an action says "restart", and the state has lost the lead or the commit index.
+func (d *decoder) confirmsRestartLabel() bool {
+	l, s := d.l, d.s
+	if !l.saysRestart || l.event.Step.Topic() == names.OfProcess || l.role == spec.Leader {
+		return false
+	}
+	return s.role == spec.Leader || d.position(names.Commit) < s.commit
 }
 
 // followMarker reads {"restart":"a"} where flags stand for our header. Under the header, the reader of calls does.
