@@ -16,7 +16,8 @@ func (d *decoder) mayBeBatch(last uint64) bool {
 	if !l.has(names.Commit) {
 		commit = max(commit, s.told.allowed)
 	}
-	return last > s.lastApply+1 && last <= commit && (d.isLabelled() || d.isAction()) && !d.appliesOnly(last)
+	skipsCommitted := last > s.lastApply+1 && last <= commit
+	return skipsCommitted && (d.isLabelled() || d.isAction()) && !d.appliesOnly(last)
 }
 
 // appliesOnly reports whether a line says that it applies just the entry at an index.

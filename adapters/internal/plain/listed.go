@@ -41,13 +41,14 @@ func (d *decoder) compareListed(log []spec.Entry) {
 		asState := spec.Entry{Index: e.Index, Term: e.Term, Hash: c.Hash(), HasHash: true}
 		found := d.c.copies.Compare(&asState, c, d.l.role == spec.Leader || d.s.led >= e.Term)
 		d.doubtCopy(*e, found)
+		isComparableAsState := asState.HasHash && found.First == found.Other && !c.IsBlank()
 		switch {
 		case found.IsSure && found.First != `""` && found.Other != `""`: // a follower may not show what it gets
 			e.Hash, e.HasHash = asState.Hash, true // it is a fault, in whichever form the machine has had the entry
 			d.show(subject{kind: usualHashOf, index: e.Index, term: e.Term}, e.Hash)
 		case found.OmitsZeros:
 			e.HasHash = false
-		case !e.HasHash && asState.HasHash && found.First == found.Other && !c.IsBlank() && d.c.isReadFromStart: // an earlier release has not noted the usual hashes
+		case !e.HasHash && isComparableAsState && d.c.isReadFromStart: // an earlier release has not noted the usual hashes
 			d.unusual = append(d.unusual, asState)
 		}
 	}
