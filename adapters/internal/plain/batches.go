@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"cmp"
+
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -28,6 +30,18 @@ func (d *decoder) appliesOnly(index uint64) bool {
 	}
 	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
 	return l.hasCommand() || count == 1 && l.has(names.Index) // lastApplied may also have passed a no-op
+}
+
+// batchOfOne returns the entry at an index, and whether the line applies it as a list of one.
+func (d *decoder) batchOfOne(index uint64) (spec.Entry, bool) {
+	if !d.l.has(names.Entries) || d.l.hasCommand() || !d.isAction() {
+		return spec.Entry{}, false
+	}
+	entries := d.list(names.Entries)
+	if len(entries) != 1 {
+		return spec.Entry{}, false
+	}
+	return entries[0], cmp.Or(entries[0].Index, index) == index
 }
 
 // appliesBatch adds the entries that such a line with the state c applies, and reports whether it shows that they are a batch.

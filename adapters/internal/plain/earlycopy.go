@@ -45,8 +45,10 @@ func (d *decoder) moveLogBeforeCopy(c *spec.State, last spec.Entry) bool {
 	s, shown := d.s, *c
 	defaultTerm(&shown, s.term)
 	continuesBatch := d.use.showsBefore&spec.HasLastIndex != 0 && d.l.has(names.Index) && last.Index == s.end+1 && c.LastIndex != s.end
+	isAcknowledged := s.unwritten.term == s.term && last.Index <= s.unwritten.last.Index && !s.unwritten.isShown // by a line before the write
+	isWithinRequest := s.request.Entries > 0 || isAcknowledged
 	switch {
-	case s.request.Entries == 0 && (!continuesBatch || d.written != nil):
+	case !isWithinRequest && (!continuesBatch || d.written != nil):
 		d.observeBefore(c, logEnd)
 	case d.written == nil, d.leaderOf(shown.CurrentTerm) != nil && d.copiesLeader(shown):
 		d.l.setText(names.Log, "")

@@ -38,7 +38,7 @@ var stepsWithinOthers = []names.Step{names.Unknown, names.UpdateTerm, names.Beco
 // withholdsState reports whether the current line may stand in the middle of a step, and then awaits the end of that.
 func (d *decoder) withholdsState() bool {
 	l, s := d.l, d.s
-	if s.restartsNext { // a marker promises the loaded state
+	if s.restartsNext || d.hasRestartLabel() { // either promises the loaded state
 		return false
 	}
 	if d.startsAsFollower() {

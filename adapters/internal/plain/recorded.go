@@ -48,6 +48,7 @@ type recordedState struct {
 	isOnlyState  bool   // see [decoder.hasMereLabel]
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
+	saysRestart  bool   // a label beside its action does
 	ledUntilStop bool   // its process has ended or begun, and it has led its term until then
 	mayResume    bool   // that process has begun
 	isOutdated   bool   // a later line has had no such state
@@ -125,6 +126,7 @@ func (d *decoder) followRecordedState() {
 	}
 	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	s.recorded.hasLabel, s.recorded.isOnlyState, s.recorded.endTerm = !l.namesAction(), d.hasMereLabel(), s.endTerm
+	s.recorded.saysRestart = l.saysRestart
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}

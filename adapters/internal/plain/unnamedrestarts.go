@@ -18,7 +18,8 @@ func (d *decoder) addPendingRestart() {
 	l, s := d.l, d.s
 	isOfProcess, hasStopped := l.event.Step.Topic() == names.OfProcess, s.hasStopped
 	d.c.hasMarkers = d.c.hasMarkers || s.restartsNext
-	s.restartsNext = s.restartsNext || (s.unfinished.kind == loading || d.confirmsRestartLabel()) && d.isLabelled()
+	d.c.restartIsContext = d.c.restartIsContext || l.saysRestart && l.role == spec.Leader && s.role == spec.Candidate
+	s.restartsNext = s.restartsNext || d.hasRestartLabel() || s.unfinished.kind == loading && d.isLabelled()
 	if hasStopped && !isOfProcess && d.isLabelled() { // in another role, it has only been paused
 		hasLostCommit := l.role == spec.Candidate && d.position(names.Commit) < s.commit
 		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
@@ -37,13 +38,19 @@ func (d *decoder) addPendingRestart() {
 	}
 }
 
-// confirmsRestartLabel reports whether a label beside an action says "restart", and the state has lost the lead or the commit index.
-func (d *decoder) confirmsRestartLabel() bool {
+// hasRestartLabel reports whether a label beside an action and a whole state says "restart", and the server had something to lose by one.
+// The label is only the context of a logger if a win has had it, or if it repeats without a loss.
+func (d *decoder) hasRestartLabel() bool {
 	l, s := d.l, d.s
-	if !l.saysRestart || l.event.Step.Topic() == names.OfProcess || l.role == spec.Leader {
+	if !l.saysRestart || d.c.restartIsContext || l.role == spec.Leader || !d.isLabelled() {
 		return false
 	}
-	return s.role == spec.Leader || d.position(names.Commit) < s.commit
+	if d.uses[spec.Restart.String()] != nil { // restarts have lines of their own
+		return false
+	}
+	showsLoss := s.role == spec.Leader || d.position(names.Commit) < s.commit
+	mayLoseApplied := s.commit > 0 && !s.recorded.saysRestart
+	return showsLoss || mayLoseApplied
 }
 
 // followMarker reads {"restart":"a"} where flags stand for our header. Under the header, the reader of calls does.
