@@ -67,7 +67,8 @@ func (r *reader) LookAhead(head [][]byte) {
 			continue
 		}
 		r.survey(&l, text)
-		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of events
+		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
+			r.hasNestedEvents = l.shape == ofAction && areNestedEvents(head)
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)

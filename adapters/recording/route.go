@@ -21,7 +21,7 @@ func (r *reader) shapeOf(l *line) shape {
 	isOfActions := r.seen[ofAction] && !r.seen[ofState] // its program may print lines of its own between them
 	switch {
 	case l.shape == ofHeader: // a header counts anywhere
-	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && r.first == ofEvent:
+	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && (r.first == ofEvent || r.readsNestedEvents()):
 		return ofEvent
 	case l.shape == ofState && r.keepsStates && r.hasHeader():
 	case (r.isEvent(l) || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake

@@ -15,12 +15,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file writes simulated runs as flat events, in the names of the manual and in those of raft.tla.
+// This file writes simulated runs as events, in the names of the manual and in those of raft.tla.
 
 // wording renames the keys of the native format.
 type wording struct {
 	action, server string
-	message, state map[string]string
+	message, state map[string]string // nil for an object that stays nested
 }
 
 var wordings = []wording{
@@ -38,11 +38,19 @@ var wordings = []wording{
 		},
 		map[string]string{"role": "state", "lastLogIndex": "ownLastIndex", "lastLogTerm": "ownLastTerm"},
 	},
+	{
+		"action", "server",
+		map[string]string{"term": "messageTerm", "lastLogIndex": "candidateLastIndex", "lastLogTerm": "candidateLastTerm"},
+		nil,
+	},
 }
 
 func (w wording) line(s *step, withState bool) object {
 	o := nested(s, w.action, w.server, "after", "message", withState)
 	for outer, names := range map[string]map[string]string{"after": w.state, "message": w.message} {
+		if names == nil {
+			continue
+		}
 		inner, _ := o[outer].(object)
 		for key, value := range inner {
 			o[cmp.Or(names[key], key)] = value
