@@ -122,6 +122,9 @@ func TestAFilterMayCutTheEndOfASegment(t *testing.T) {
 		return regexp.MustCompile(`(baseOffset.* count: 1 .*\n)?.*NO_OP_RECORD.*\n`).ReplaceAllString(text, "")
 	}
 	assert.Equal(t, replay.Conforms, pipedDumps(withoutNoOps(a+b+c)).Summary.Verdict)
+	withoutTheirBatches := regexp.MustCompile(`baseOffset.* count: 1 .*\n.*NO_OP_RECORD.*\n`).ReplaceAllString(a+b+c, "")
+	assert.Contains(t, withoutTheirBatches, "NO_OP_RECORD", "one shares its batch with other records")
+	assert.Equal(t, replay.Conforms, pipedDumps(withoutTheirBatches).Summary.Verdict)
 	assert.Equal(t, replay.DamagedInput, pipedDumps(a, withoutNoOps(c)).Summary.Verdict, "no filter has cut the first one")
 	cut := a[:strings.LastIndex(a, "baseOffset")]
 	assert.Equal(t, replay.DamagedInput, pipedDumps(cut, b, c).Summary.Verdict)

@@ -78,7 +78,7 @@ func (r Replica) Gap() (from, to uint64) {
 	return 0, 0
 }
 
-// LacksNoOps reports whether a filter has left holes within the segments, and no NO_OP record. It may have cut the end of each segment too.
+// LacksNoOps reports whether a filter has left holes within the segments, and no batch of one NO_OP record. It may have cut the end of each segment too.
 func (r Replica) LacksNoOps() bool {
 	return slices.ContainsFunc(r, func(s *Section) bool { return s.hasHoles }) && !slices.ContainsFunc(r, func(s *Section) bool { return s.hasNoOps })
 }

@@ -31,14 +31,15 @@ type Section struct {
 	Kind Kind
 	Dir  string // of the dumped file; empty if its name is not shown
 
-	from, to   uint64 // how many lines of In come before it, and before the next
-	start, end uint64 // the offsets of a segment; both are the end offset of a snapshot
-	epoch      uint64 // of the last record; 0 if no batch is shown
-	hasOffsets bool
-	hasNoOps   bool
-	hasHoles   bool            // the segment skips offsets, which a metadata log never does
-	ids        map[string]bool // the first ones; see [AddIDs]
-	firstBatch string          // that line of a segment, which has a time and a checksum
+	from, to    uint64 // how many lines of In come before it, and before the next
+	start, end  uint64 // the offsets of a segment; both are the end offset of a snapshot
+	epoch       uint64 // of the last record; 0 if no batch is shown
+	hasOffsets  bool
+	hasNoOps    bool            // in a batch of its own, since a filter of batches leaves the others
+	inLongBatch bool            // the last batch has several records
+	hasHoles    bool            // the segment skips offsets, which a metadata log never does
+	ids         map[string]bool // the first ones; see [AddIDs]
+	firstBatch  string          // that line of a segment, which has a time and a checksum
 }
 
 // Scan returns the sections of a file. It returns nil if the file must be read as it stands: it is damaged, shows no offsets, or has
@@ -107,7 +108,9 @@ func (s *Section) see(line []byte) {
 		s.end, s.epoch, s.hasOffsets = s.start, numberAfter(line, " epoch: "), true
 	}
 	if isBatch && s.Kind == Segment {
-		s.extend(base, numberAfter(line, " lastOffset: "))
+		last := numberAfter(line, " lastOffset: ")
+		s.extend(base, last)
+		s.inLongBatch = last > base
 		s.epoch = numberAfter(line, " partitionLeaderEpoch: ")
 		if s.firstBatch == "" {
 			s.firstBatch = string(line)
@@ -116,7 +119,7 @@ func (s *Section) see(line []byte) {
 	if s.Kind == Segment && bytes.HasPrefix(line, []byte("| offset: ")) { // the lines of batches may have been filtered out
 		offset := numberAfter(line, "offset: ")
 		s.extend(offset, offset)
-		s.hasNoOps = s.hasNoOps || bytes.Contains(line, []byte("NO_OP_RECORD"))
+		s.hasNoOps = s.hasNoOps || !s.inLongBatch && bytes.Contains(line, []byte("NO_OP_RECORD"))
 	}
 	if at := bytes.Index(line, []byte(`Id":`)); at >= 0 && s.to-s.from < searchedLines {
 		AddIDs(s.ids, line[at:])
