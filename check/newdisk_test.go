@@ -97,6 +97,21 @@ func TestRecordsOrLogsRefuteAnEmptyDisk(t *testing.T) {
 		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(test.log), 0o644))
 		assert.Equal(t, test.want, exitOnLoss(t, "node1/meta", "node1/state-change.log"), name)
 	}
+
+	// The disk begins that epoch at offset 100. It excuses nothing if any broker has logged a higher high watermark.
+	moved = fmt.Sprintf(synthetic, epoch-1, epoch, 100, partition.Topic)
+	created, _, _ := strings.Cut(strings.ReplaceAll(moved, "12:00:", "10:00:"), "\n")
+	ofFollower := strings.NewReplacer("id=1", "id=2", "leader is -1", "leader is 1")
+	require.NoError(t, os.MkdirAll("node2", 0o755))
+	for high, want := range map[int]int{100: 0, 101: 1} {
+		before := created + "\n" + strings.ReplaceAll(fmt.Sprintf(follows, epoch-1, high), "offset 30", "offset 101")
+		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(before+moved), 0o644))
+		assert.Equal(t, want, exitOnLoss(t, "node1"), "its own high watermark %d", high)
+
+		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(moved), 0o644))
+		require.NoError(t, os.WriteFile("node2/state-change.log", []byte(ofFollower.Replace(before)), 0o644))
+		assert.Equal(t, want, exitOnLoss(t, "node1", "node2"), "a follower's high watermark %d", high)
+	}
 }
 
 // TestKafka3ShowsThatANewLeaderHadCrashed: all 25 records were acknowledged under acks=all. The lost tail is synthetic.

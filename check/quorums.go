@@ -48,12 +48,14 @@ func takeElections(s *replay.Summary, from *loss.Account) {
 			s.Account.Losses = append(s.Account.Losses, l)
 		}
 	}
+	logOfWinner := func(e loss.Election) hidden.LeadersLog { return hidden.LogOfWinner(s.Account, &e, e.Of, e.Epoch) }
+	partialMoves := slices.DeleteFunc(slices.Clone(hidden.Moves(from)), func(e loss.Election) bool { return logOfWinner(e) != hidden.ShortLog })
 	var newDisks []loss.Election
-	for _, e := range from.Elections {
+	for _, e := range slices.Concat(partialMoves, from.Elections) {
 		e.Ref |= inSecond
 		isSame := func(known loss.Election) bool { return known.Of == e.Of && known.Epoch == e.Epoch }
 		switch isNewDisk := hidden.HasNewDisk(&e); {
-		case isNewDisk && hidden.HasKeptLog(s.Account, &e, e.Of, e.Epoch): // the records were moved there
+		case isNewDisk && logOfWinner(e) == hidden.KeptLog: // the records were moved there
 		case isNewDisk: // the brokers' logs take it for an ordinary crash
 			s.Account.Elections, newDisks = slices.DeleteFunc(s.Account.Elections, isSame), append(newDisks, e)
 		case !slices.ContainsFunc(s.Account.Elections, isSame):

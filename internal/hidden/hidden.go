@@ -3,7 +3,7 @@
 package hidden
 
 import (
-	"slices"
+	"cmp"
 
 	"github.com/tracecheck/tracecheck/internal/lists"
 )
@@ -52,24 +52,49 @@ func SetNewDisk(e election, isNew bool, topic string) { *e.newDisk() = NewDiskMa
 // HasNewDisk returns the [NewDiskMark] of an election.
 func HasNewDisk(e election) bool { return e.newDisk().hasNewDisk }
 
-// KeptLogs has the leaders that have logged, after a restart, that they begin their epoch with records. Such a disk is not empty.
-type KeptLogs struct{ epochs map[string][]uint64 } // by the partition, followed by the id of its topic
+// LeadersLog is what a leader has logged, after a restart, of the records with which it begins its epoch. It is 0 if that decides nothing.
+type LeadersLog uint8
 
-func (k *KeptLogs) kept() *KeptLogs { return k }
+// The values of a [LeadersLog].
+const (
+	KeptLog  LeadersLog = iota + 1 // it has some, among them all that are known to be committed
+	ShortLog                       // it lacks committed ones
+)
 
-type account interface{ kept() *KeptLogs }
+// KeptLogs has what an account knows of the leaders with a new log directory.
+type KeptLogs[Election any] struct {
+	logs  map[leadership]LeadersLog
+	moves []Election // those that it leaves out, since the winner's disk has older records
+}
 
-// AddKeptLog adds to the [KeptLogs] of an account. topic is empty if no line shows its id.
-func AddKeptLog(a account, partition, topic string, epoch uint64) {
+type leadership struct {
+	partition, topic string // topic is its id, or empty if no line shows that
+	epoch            uint64
+}
+
+func (k *KeptLogs[Election]) kept() *KeptLogs[Election] { return k }
+
+type account[Election any] interface{ kept() *KeptLogs[Election] }
+
+// AddLeadersLog adds to the [KeptLogs] of an account.
+func AddLeadersLog[Election any](a account[Election], partition, topic string, epoch uint64, log LeadersLog) {
 	k := a.kept()
-	k.epochs = lists.With(k.epochs, partition+topic, append(k.epochs[partition+topic], epoch))
+	k.logs = lists.With(k.logs, leadership{partition, topic, epoch}, log)
 }
 
-// HasKeptLog reports whether the winner of an election is among the [KeptLogs] of an account. Another topic may have had the same name.
-func HasKeptLog(a account, e election, partition string, epoch uint64) bool {
-	epochs := a.kept().epochs
-	return slices.Contains(slices.Concat(epochs[partition+e.newDisk().topic], epochs[partition]), epoch)
+// LogOfWinner returns what an account has for the winner of an election. Another topic may have had the same name.
+func LogOfWinner[Election any](a account[Election], e election, partition string, epoch uint64) LeadersLog {
+	logs := a.kept().logs
+	return cmp.Or(logs[leadership{partition, e.newDisk().topic, epoch}], logs[leadership{partition, "", epoch}])
 }
+
+// AddMove keeps an election that an account leaves out.
+func AddMove[Election any](a account[Election], e Election) {
+	a.kept().moves = append(a.kept().moves, e)
+}
+
+// Moves returns those elections.
+func Moves[Election any](a account[Election]) []Election { return a.kept().moves }
 
 // QuorumState is what Kafka's file of that name says of the latest epoch.
 type QuorumState struct {

@@ -52,7 +52,7 @@ type Account struct {
 	keptLogs
 }
 
-type keptLogs = hidden.KeptLogs
+type keptLogs = hidden.KeptLogs[Election]
 
 // Election is an unclean election: a broker became leader of a partition although it was not in sync, or although it has
 // crashed since. It proves no loss.

@@ -24,6 +24,7 @@ type partition struct {
 	name, topic string // topic is the id; empty until a line shows it
 	leaders     []leadership
 	followers   []*replica // as they are, one for each broker
+	moved       []election `state:"-"` // see [Ledger.ExcuseMoves], which comes at the end of a check
 	past        []*replica // replicas from earlier epochs whose last records are not accounted for
 	cuts        []cut
 	disks       []int // the brokers whose disks are here

@@ -156,14 +156,20 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 	return fmt.Sprintf("%s had an unclean election: %s, and no line shows who was in the ISR before", p.name, became)
 }
 
-// ExcuseMoves drops the elections of leaders with a new log directory, if hasKept says that their records were moved there, and nothing
+// ExcuseMoves sets aside the elections of leaders with a new log directory, if hasKept says that their records were moved there, and nothing
 // shows a loss. topic is the id of the partition's topic.
 func (l *Ledger) ExcuseMoves(hasKept func(partition, topic string, leader int, epoch uint64) bool) {
 	for _, same := range l.partitions {
 		for _, p := range same {
-			p.unclean = slices.DeleteFunc(p.unclean, func(e election) bool {
-				return e.newDirectory && len(p.cuts) == 0 && hasKept(p.name, p.topic, e.leader, e.epoch)
-			})
+			var remaining []election
+			for _, e := range p.unclean {
+				if e.newDirectory && len(p.cuts) == 0 && hasKept(p.name, p.topic, e.leader, e.epoch) {
+					p.moved = append(p.moved, e)
+				} else {
+					remaining = append(remaining, e)
+				}
+			}
+			p.unclean = remaining
 		}
 	}
 }
@@ -179,7 +185,7 @@ func (p *partition) committedBefore(l *leadership) (high uint64) {
 	if before := p.previous(l); before != nil {
 		high = before.high
 	}
-	for _, r := range p.past {
+	for _, r := range slices.Concat(p.past, p.followers) {
 		if r.epoch < l.epoch {
 			high = max(high, r.high)
 		}
@@ -187,12 +193,18 @@ func (p *partition) committedBefore(l *leadership) (high uint64) {
 	return high
 }
 
-// listKeptLogs lets an account of the brokers' logs refute what one of the metadata suspects.
+// listKeptLogs lets an account of the brokers' logs refute what one of the disks suspects or excuses.
 func (p *partition) listKeptLogs(a *loss.Account) {
 	for i := range p.leaders {
-		if l := &p.leaders[i]; p.hasKeptLog(l) {
-			hidden.AddKeptLog(a, p.name, p.topic, l.epoch)
+		switch l := &p.leaders[i]; {
+		case p.hasKeptLog(l):
+			hidden.AddLeadersLog(a, p.name, p.topic, l.epoch, hidden.KeptLog)
+		case l.hasLineOfRestart() && l.start < p.committedBefore(l):
+			hidden.AddLeadersLog(a, p.name, p.topic, l.epoch, hidden.ShortLog)
 		}
+	}
+	for i := range p.moved {
+		hidden.AddMove(a, p.describe(&p.moved[i], nil))
 	}
 }
 
