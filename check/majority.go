@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -94,7 +95,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	m.showsKind = m.showsKind || m.index != 0 && m.isCopy(a)
 	m.followStart(a)
 	m.followCommit(a)
-	m.countRivals(a)
+	m.countRivals(a, g)
 	m.followStrayVote(a)
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
@@ -107,7 +108,7 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 }
 
 // countRivals looks for the votes that the leader cannot have had.
-func (m *majority) countRivals(a *spec.Action) {
+func (m *majority) countRivals(a *spec.Action, g *spec.Group) {
 	if msg := &a.Message; msg.Type == spec.RequestVoteRequest && msg.Term == m.term && m.mayCampaign.Has(msg.From) {
 		m.votedForOther.Add(msg.From)
 	}
@@ -119,6 +120,7 @@ func (m *majority) countRivals(a *spec.Action) {
 			m.votedForOther.Add(vote)
 		}
 	case a.Kind != spec.Timeout, a.Server == m.leader:
+	case g.Conventions.Denies(conventions.SelfVote) && !conventions.IsOpen(g.Conventions, conventions.SelfVote): // as in raft.tla, its vote is still free
 	case a.Flags&spec.Tentative != 0, m.isReached && !m.showsCandidate: // in an excerpt, it may show the term that it leaves
 		m.mayCampaign.Add(a.Server)
 	default:

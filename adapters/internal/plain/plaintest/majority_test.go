@@ -246,3 +246,16 @@ func appends(leader string, term, index int) string {
 func matches(leader, follower string, term, index int) string {
 	return actionLine("HandleAppendEntriesResponse", leader, term, fmt.Sprintf(`,"from":%q,"messageTerm":%d,"success":true,"matchIndex":%d`, follower, term, index))
 }
+
+// TestRivalWithoutItsOwnVote: where Timeout casts no vote, a rival may have voted for the winner on a missing line.
+func TestRivalWithoutItsOwnVote(t *testing.T) {
+	var free, cast string
+	for _, server := range []string{"a", "b", "c"} {
+		free += actionLine("Timeout", server, 1, `,"votedFor":null`)
+		cast += actionLine("Timeout", server, 1, `,"votedFor":"`+server+`"`)
+	}
+	checkMajorities(t, threeVoters, []majorityCase{
+		{"their votes are free", free + wins("a", 1), suspected},
+		{"they have voted for themselves", cast + wins("a", 1), outvoted},
+	})
+}
