@@ -1,43 +1,85 @@
 package recording
 
 import (
+	"bytes"
+	"slices"
+
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A native action has its state under "after", and an event may have it there too. Only the message tells the two apart, so in a whole run
-// the first line with a message decides for its input. Elsewhere the reader of events would excuse values that "after" rules out.
+// A native action has its state under "after", and an event may have it there too. In a whole run, the messages among the first lines tell
+// the two apart. Elsewhere they stay native, since the reader of events would excuse values that "after" rules out.
 
 // isNestedEvent reports whether a line has a state under "after", and a message or a vote in the names of events.
 func isNestedEvent(line gjson.Result) bool {
 	if !line.Get("after").IsObject() || line.Get("message.term").Exists() {
 		return false
 	}
-	return names.CountKeys(line, "messageterm", "mterm", "candidateid")+names.CountKeys(line.Get("message"), "messageterm", "mterm") > 0
+	hasTerm := func(object gjson.Result) bool { return names.CountKeys(object, "messageterm", "mterm") > 0 }
+	return hasTerm(line) || hasTerm(line.Get("message")) || line.Get("action").Str == "VoteAccepted"
 }
 
-// areNestedEvents reports whether such a line comes before any native message.
-func areNestedEvents(head [][]byte) bool {
-	for _, text := range head {
-		switch line := gjson.ParseBytes(text); {
-		case line.Get("message.term").Exists():
-			return false
-		case isNestedEvent(line):
-			return true
-		}
+// nativePaths have the values that only the reader of native actions checks.
+var nativePaths = []string{"before", "stateHash", "after.config", "entry.config"}
+
+// nativePath returns the first of those that a line has, or "".
+func nativePath(line gjson.Result) string {
+	if i := slices.IndexFunc(nativePaths, func(path string) bool { return line.Get(path).Exists() }); i >= 0 {
+		return nativePaths[i]
 	}
-	return false
+	return ""
+}
+
+// areNestedEvents reports whether some first lines have an event, and nothing that only a native action has. beginsFlat says that a flat event
+// is among them. The file of one server stays native, since those of the others may show no message, and all need one reader.
+func areNestedEvents(head [][]byte, beginsFlat bool) bool {
+	hasEvent, servers := beginsFlat, map[string]bool{}
+	for _, text := range head {
+		line := gjson.ParseBytes(text)
+		if line.Get("message.term").Exists() || nativePath(line) != "" {
+			return false
+		}
+		hasEvent = hasEvent || isNestedEvent(line)
+		servers[line.Get("server").Raw] = true
+	}
+	delete(servers, "")
+	return hasEvent && len(servers) > 1
 }
 
 // isWholeRun reports whether the flags or a header declare one.
 func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
 
-func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWholeRun() }
+func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && !r.in.IsMember && r.isWholeRun() }
 
-// lateEvent is the outcome of such a line after native actions, as on a live input. Its state would accuse without its message, so it counts as lost.
-var lateEvent = adapters.Outcome{Verdict: adapters.Unrecognised, Why: whyUnread, Mistakes: []adapters.Mistake{{
-	Rule: adapters.UnknownKey, About: "late event",
-	Text: `this line has the keys of an event, among native actions; pass -a json, or write its message under "message", with "term"`,
-}}}
+// doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
+func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
+	line := gjson.ParseBytes(rec.Data)
+	isMessageRead := line.Get("message.from").Exists() || line.Get("message.to").Exists()
+	if !r.isWholeRun() || !isNestedEvent(line) || isMessageRead {
+		return
+	}
+	a.Flags |= spec.LinesLost
+	out.Mistakes = []adapters.Mistake{{
+		Rule: adapters.UnknownKey, About: "nested event",
+		Text: `this line has the keys of an event, among native actions; pass -a json, or write its message under "message", with "term"`,
+	}}
+}
+
+// doubtNativeValue prevents a pass if a later event has a value that its reader leaves out.
+func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
+	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
+	if !mayHave("before") && !mayHave("stateHash") && !mayHave("config") {
+		return
+	}
+	if path := nativePath(gjson.ParseBytes(rec.Data)); path != "" {
+		out.Mistakes = append(out.Mistakes, adapters.Mistake{
+			Rule: adapters.UnknownKey, About: path,
+			Text: `"` + path + `" is checked only in the native format, which has each message under "message", with "term"`,
+		})
+	}
+}

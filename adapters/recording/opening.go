@@ -68,7 +68,7 @@ func (r *reader) LookAhead(head [][]byte) {
 		}
 		r.survey(&l, text)
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
-			r.hasNestedEvents = l.shape == ofAction && areNestedEvents(head)
+			r.hasNestedEvents = l.shape == ofAction && areNestedEvents(head, hasEvent[ofAction])
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)

@@ -26,7 +26,8 @@ func (d *decoder) mayBeBatch(last uint64) bool {
 func (d *decoder) appliesOnly(index uint64) bool {
 	l := d.l
 	if l.has(names.FirstIndex) {
-		return l.hasCommand() || d.position(names.FirstIndex) == index
+		mayBeOfLogger := l.paths[names.Command] == "op" && !l.hasAny(names.Subject, names.Value) && !l.mayShowStartOfLog()
+		return l.hasCommand() && !mayBeOfLogger || d.position(names.FirstIndex) == index
 	}
 	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
 	return l.hasCommand() || count == 1 && l.has(names.Index) // lastApplied may also have passed a no-op
@@ -49,7 +50,11 @@ func (d *decoder) appliesBatch(c spec.State, last uint64) bool {
 	l, s := d.l, d.s
 	switch entries := d.appliedEntries(last); {
 	case entries != nil:
-		for _, e := range entries {
+		items := gjson.Parse(l.text(names.Entries)).Array()
+		for i, e := range entries {
+			if e.HasHash {
+				d.doubtAppliedZeros(&e, items[i].Raw)
+			}
 			a := d.add(spec.Apply)
 			a.After.Has, a.After.CommitIndex = c.Has&spec.HasCommit, c.CommitIndex
 			a.Index, a.Term, a.Entries, a.HashedApart = e.Index, e.Term, append(a.Entries, e), true // it may write commands in its own way

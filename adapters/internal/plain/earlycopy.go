@@ -45,8 +45,7 @@ func (d *decoder) moveLogBeforeCopy(c *spec.State, last spec.Entry) bool {
 	s, shown := d.s, *c
 	defaultTerm(&shown, s.term)
 	continuesBatch := d.use.showsBefore&spec.HasLastIndex != 0 && d.l.has(names.Index) && last.Index == s.end+1 && c.LastIndex != s.end
-	isAcknowledged := s.unwritten.term == s.term && last.Index <= s.unwritten.last.Index && !s.unwritten.isShown // by a line before the write
-	isWithinRequest := s.request.Entries > 0 || isAcknowledged
+	isWithinRequest := s.request.Entries > 0 || s.owesEntry(last.Index)
 	switch {
 	case !isWithinRequest && (!continuesBatch || d.written != nil):
 		d.observeBefore(c, logEnd)
@@ -58,6 +57,52 @@ func (d *decoder) moveLogBeforeCopy(c *spec.State, last spec.Entry) bool {
 		return false
 	}
 	return true
+}
+
+// owesEntry reports whether s has acknowledged an index on a line before the write, and has taken no other step since.
+func (s *server) owesEntry(index uint64) bool {
+	ack := s.unwritten
+	return ack.term == s.term && index <= ack.last.Index && !ack.isShown && !ack.hasCrashed
+}
+
+// withholdsPartialWrite reports whether the line is a Truncate, or the Append of one entry, on the way to such an index. The machine
+// has had the whole request, and would take that log for a loss. The rest of the write must follow.
+func (d *decoder) withholdsPartialWrite() bool {
+	l, s := d.l, d.s
+	if !s.owesEntry(1) || !d.isAction() {
+		return false
+	}
+	var end uint64
+	switch step := l.event.Step; {
+	case step == names.Append && l.has(names.Index) && !l.hasAny(names.Entries, names.Count):
+		end = d.position(names.Index)
+	case step == names.Truncate && l.has(names.FirstIndex) && s.endTerm != s.term: // no entry of this term has a conflict
+		end = max(d.position(names.FirstIndex), 1) - 1
+	default:
+		return false
+	}
+	c := d.localState()
+	isOnTheWay := s.owesEntry(end+1) && s.commit <= end && end <= s.end+1
+	keepsState := c.CurrentTerm == s.term && d.mayTakeRequest(c) && (c.CommitIndex == s.commit || !has(&c, spec.HasCommit))
+	if !isOnTheWay || !keepsState || !d.keepsLog() && !d.copiesLeader(c) {
+		return false
+	}
+	s.end, s.endTerm, s.unwritten.end, s.unwritten.isPartial = end, 0, end, true
+	d.raise(d.partialWrite(), fmt.Sprintf("%s has acknowledged entry %d, and its writes end before that", d.c.NameOf(s.id), s.unwritten.last.Index))
+	return true
+}
+
+// partialWrite names that doubt.
+func (d *decoder) partialWrite() string {
+	return d.ownAction(fmt.Sprint("write up to ", d.s.unwritten.last.Index))
+}
+
+// endPartialWrite settles that doubt if the lines of the current server have reached the index.
+func (d *decoder) endPartialWrite() {
+	if ack := &d.s.unwritten; ack.isPartial && d.s.end >= ack.last.Index {
+		ack.isPartial = false
+		conventions.Settle(&d.c.Recording, d.partialWrite())
+	}
 }
 
 // mayPrecedeReplacement reports whether the line may go on to replace the end of the log in c, and hides the terms that would show the conflict.

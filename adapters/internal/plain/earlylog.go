@@ -19,6 +19,7 @@ type acknowledgement struct {
 	last spec.Entry // its term is 0 if the line does not show it
 	end  uint64     // of the log on that line
 
+	isPartial  bool // see [decoder.withholdsPartialWrite]
 	isShown    bool // a later line has had the entry
 	hasCrashed bool // since then
 }
@@ -93,9 +94,14 @@ func (d *decoder) excuseUnwritten(leader *server) {
 
 // takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
 func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
-	if d.readLog(c); d.showsEarlyLog(*c, spec.Entry{Index: index}) {
+	if d.readLog(c); d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
 		d.observeBefore(c, logEnd)
 	}
+}
+
+// mayAppendAt reports whether the log in c may be from before an append at an index. One that has grown, and leaves a gap, has that entry misplaced.
+func (d *decoder) mayAppendAt(c spec.State, index uint64) bool {
+	return index <= c.LastIndex+1 || c.LastIndex <= d.s.end || !d.c.WholeRun
 }
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
@@ -119,6 +125,8 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 		last.Index = d.position(names.Match)
 	case len(entries) > 0:
 		last.Term = entries[len(entries)-1].Term
+	case m.Entries > 0 && d.use.showsBefore&spec.HasLastIndex != 0: // a count hides the conflict that this line may precede
+		last.Term = d.c.serverOf(m.From).termOfSent(last.Index, m.Term)
 	}
 	return last
 }
@@ -220,6 +228,7 @@ func (d *decoder) testUnwritten(c spec.State) {
 	if ack.term == 0 {
 		return
 	}
+	d.endPartialWrite()
 	crashes := e.Step.Topic() == names.OfProcess
 	beginsStep := e.Receives || e.Step == names.Timeout || crashes // another line may be part of the step that writes
 	isLaterTerm := max(s.term, d.l.number[names.OwnTerm]) > ack.term

@@ -41,6 +41,17 @@ func (d *decoder) placeFirstWrite(index uint64) {
 	if s.hasOpenRequest() {
 		s.awaitedEntry = index
 		d.raise(unrefusedRequest, fmt.Sprintf("%s writes entries after a request that it must refuse, and no other request follows", d.c.NameOf(s.id)))
+		d.addExcuse(d.ownAction(unrefusedRequest), conventions.UnwrittenCopy, fmt.Sprintf("server %s wrote entry %d; its request has only entries after %d, which it lacks",
+			d.c.NameOf(s.id), index, s.request.LogIndex))
+	}
+}
+
+// refuteFirstWrite takes a server's yes m. If that states the end of the open request, which no write has reached, the server has taken that request.
+func (d *decoder) refuteFirstWrite(m spec.Message) {
+	s := d.s
+	answersRequest := d.l.has(names.Match) && m.Term == s.request.Term && m.Match == s.request.LogIndex+s.request.Entries
+	if s.awaitedEntry != 0 && d.c.WholeRun && answersRequest && m.Match > max(s.end, s.writes.reach) {
+		d.refute(d.ownAction(unrefusedRequest), "says yes to that request")
 	}
 }
 

@@ -87,7 +87,7 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails                     // otherwise it has corrected the habit
 	endsPreVote := s.timeouts.preVoted == s.term && s.term != 0 && !d.c.hasKeptTerm() // then it should begin the election
 	showsPreVote := d.mayTimeoutBeginPreVotes() && !endsPreVote || t.hasOldRole && !d.c.WholeRun
-	if breaksHabit && !showsPreVote && !d.repeatsOtherEvent(t) {
+	if breaksHabit && !showsPreVote && t.Role != spec.PreCandidate && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
 	}

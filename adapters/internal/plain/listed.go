@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -21,14 +22,33 @@ type listed struct {
 
 // noteListed takes the next entry e of a log, which has this text.
 func (d *decoder) noteListed(e spec.Entry, text string) {
-	if d.lists == nil {
-		d.lists = entry.NewReader(d.mapping.Keys, d.Hashing())
-	}
-	c := d.lists.Contents(d.lists.PlanOf(text), text)
+	c := d.contentsOf(text)
 	if e.Kind == spec.NoOp && c.Hash() != entry.HashOfNoOps { // events know more spellings of it, such as "type":"noop"
 		c = d.lists.Contents(d.lists.PlanOf(`"noop"`), text)
 	}
 	d.parsed = append(d.parsed, listed{len(d.entries), c})
+}
+
+// contentsOf returns those of an item of a list.
+func (d *decoder) contentsOf(item string) entry.Contents {
+	if d.lists == nil {
+		d.lists = entry.NewReader(d.mapping.Keys, d.Hashing())
+	}
+	return d.lists.Contents(d.lists.PlanOf(item), item)
+}
+
+// doubtAppliedZeros takes the hash from an applied entry, which has this text, if it differs from the first at its index only in fields
+// that are 0 or absent. As between two logs, that prevents a pass.
+func (d *decoder) doubtAppliedZeros(e *spec.Entry, item string) {
+	if !d.isAction() || strings.Count(item, "{") < 2 { // its command has no fields
+		return
+	}
+	c := d.contentsOf(item)
+	if d.c.applied.Compare(&spec.Entry{Index: e.Index}, &c, false).OmitsZeros {
+		e.HasHash = false
+		d.raise("applied zeros", fmt.Sprintf("%s applies %s at index %d, and another line has other fields there; "+
+			"if an absent field means 0 or false, write it in the same way on every server", d.c.NameOf(d.s.id), &c, e.Index))
+	}
 }
 
 // compareListed compares the entries that were just parsed for a log with their first copies. It keeps the hashes of those in an unusual form.

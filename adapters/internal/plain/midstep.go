@@ -46,7 +46,7 @@ func (d *decoder) withholdsState() bool {
 		return true
 	}
 	if !d.hasMereLabel() {
-		return d.withholdsWrite() || d.announcesCommit()
+		return d.withholdsPartialWrite() || d.withholdsWrite() || d.announcesCommit()
 	}
 	d.takeNextTerm()
 	switch c := d.localState(); {
@@ -55,6 +55,7 @@ func (d *decoder) withholdsState() bool {
 		d.await(loading, "has lost its term or its commit index, and no Restart follows")
 	case s.hasStopped, !slices.Contains(stepsWithinOthers, l.event.Step), l.has(names.Applied) && d.position(names.Applied) < s.recorded.applied:
 		return false
+	case d.persistsWithinResign(c): // it shows nothing new, and the next line must show the effect
 	case d.isWriting(c):
 		d.awaitRequest()
 	case d.isEntering(c):
@@ -67,6 +68,15 @@ func (d *decoder) withholdsState() bool {
 		return false
 	}
 	return true
+}
+
+// persistsWithinResign reports whether a Persist with the state c repeats that of a Resign which has preceded its step.
+func (d *decoder) persistsWithinResign(c spec.State) bool {
+	s := d.s
+	if d.l.event.Step != names.Persist || !s.recorded.resignsNext || s.recorded.isOutdated {
+		return false
+	}
+	return c.Role == spec.Leader && c.CurrentTerm == s.term && c.VotedFor == s.vote && c.CommitIndex == s.commit && d.keepsLog()
 }
 
 func (d *decoder) await(kind midStep, why string) {

@@ -49,6 +49,7 @@ type recordedState struct {
 	openLabel    string // that label, if it may be a restart
 	isOfProcess  bool   // its words suggest one
 	saysRestart  bool   // a label beside its action does
+	resignsNext  bool   // it is a Resign that still shows a leader
 	ledUntilStop bool   // its process has ended or begun, and it has led its term until then
 	mayResume    bool   // that process has begun
 	isOutdated   bool   // a later line has had no such state
@@ -126,7 +127,7 @@ func (d *decoder) followRecordedState() {
 	}
 	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	s.recorded.hasLabel, s.recorded.isOnlyState, s.recorded.endTerm = !l.namesAction(), d.hasMereLabel(), s.endTerm
-	s.recorded.saysRestart = l.saysRestart
+	s.recorded.saysRestart, s.recorded.resignsNext = l.saysRestart, l.event.Resigns && l.role == spec.Leader
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}

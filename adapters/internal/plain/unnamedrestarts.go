@@ -49,7 +49,7 @@ func (d *decoder) hasRestartLabel() bool {
 		return false
 	}
 	showsLoss := s.role == spec.Leader || d.position(names.Commit) < s.commit
-	mayLoseApplied := s.commit > 0 && !s.recorded.saysRestart
+	mayLoseApplied := s.commit > 0 && !s.recorded.saysRestart && l.hasRestartEvent // a "type" may be that of a command
 	return showsLoss || mayLoseApplied
 }
 

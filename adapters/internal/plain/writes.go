@@ -67,6 +67,17 @@ func (s *server) entryAt(index uint64) (spec.Entry, bool) {
 	return s.log[i], true
 }
 
+// termOfSent returns the term of an entry that s has sent as the leader of a term, or 0 if its lines do not show that.
+func (s *server) termOfSent(index, term uint64) uint64 {
+	if s.led == term && s.firstOwn != 0 && index >= s.firstOwn {
+		return term
+	}
+	if e, isListed := s.entryAt(index); isListed && s.leads(term) {
+		return e.Term
+	}
+	return 0
+}
+
 // lacks reports whether the log in c cannot have an entry.
 func lacks(c spec.State, e spec.Entry) bool {
 	termsDiffer := c.LastTerm != 0 && e.Term != 0 && c.LastTerm != e.Term

@@ -159,3 +159,26 @@ func TestUnwrittenEntryIsOneFinding(t *testing.T) {
 	assert.Equal(t, spec.AckMatchesLog, findings[0].Rule)
 	assert.Contains(t, string(findings[0].Line), request)
 }
+
+// TestLateNativeValue: the first lines have made the input one of events, whose reader leaves out "before".
+func TestLateNativeValue(t *testing.T) {
+	text := wholeHeader + write(draw(1, 200, ""), func(s *step) object { return wordings[2].line(s, true) }, true)
+	for value, want := range map[string]string{`"note":"before"`: "conforms", `"before":{"currentTerm":0}`: "inconclusive"} {
+		got, detail := outcome(judge(t, strings.TrimSuffix(text, "}\n")+","+value+"}\n", check.Options{}))
+		assert.Equal(t, want, got, detail)
+	}
+}
+
+// TestNestedEventsInSeveralFiles: the leader's file shows no message, so only the user can say that all have events.
+func TestNestedEventsInSeveralFiles(t *testing.T) {
+	const line = `{"time":"2027-01-05T10:00:0%dZ","action":%q,"server":%q,"after":{"currentTerm":1,"votedFor":"n1"}%s}` + "\n"
+	directory := writeLogs(t, map[string]string{
+		"n1": wholeHeader + fmt.Sprintf(line, 1, "Timeout", "n1", "") + fmt.Sprintf(line, 3, "BecomeLeader", "n1", ""),
+		"n2": wholeHeader + fmt.Sprintf(line, 2, "VoteAccepted", "n2", `,"candidateId":"n1"`) + fmt.Sprintf(line, 4, "Restart", "n2", ""),
+	})
+	r := checkRun(t, directory, check.Options{})
+	assert.EqualValues(t, "inconclusive", r.Summary.Verdict)
+	assert.Contains(t, r.Findings[0].Message, "pass -a json")
+	got, detail := outcome(checkRun(t, directory, check.Options{Adapter: &check.Choice{Adapter: check.Named("json")}}))
+	assert.Equal(t, "conforms", got, detail)
+}
