@@ -19,7 +19,7 @@ var breachOfExcused = [...]struct {
 	conventions.KeptRole:       {spec.RoleGraph, "restarts as Leader", []spec.Field{spec.FieldRole}},
 	conventions.UnwrittenCopy:  {spec.AppendNeedsRequest, "appends", []spec.Field{spec.FieldLastIndex, spec.FieldEntryIndex}},
 	conventions.UnprovenCommit: {spec.CommitQuorum, "commits", []spec.Field{spec.FieldCommit}},
-	conventions.UnchangedRole:  {spec.RoleGraph, "keeps its role", []spec.Field{spec.FieldRole}},
+	conventions.KeptLead:       {spec.RoleGraph, "keeps its role", []spec.Field{spec.FieldRole}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

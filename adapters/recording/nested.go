@@ -54,7 +54,9 @@ func areNestedEvents(head [][]byte, beginsFlat bool) bool {
 // isWholeRun reports whether the flags or a header declare one.
 func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
 
-func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && !r.in.IsMember && r.isWholeRun() }
+func (r *reader) readsNestedEvents() bool {
+	return r.hasNestedEvents && !r.in.IsMember && r.isWholeRun()
+}
 
 // doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
 func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {

@@ -25,7 +25,7 @@ const (
 	KeptRole                          // a restart as leader
 	UnwrittenCopy                     // a follower's write beside a log without its entry
 	UnprovenCommit                    // a commit that needs a yes without an index
-	UnchangedRole                     // a Resign or a BecomeLeader beside the old role
+	KeptLead                          // a Resign that shows a leader
 )
 
 // HasExcuse reports whether a habit explains some line already.

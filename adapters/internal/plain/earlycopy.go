@@ -87,9 +87,22 @@ func (d *decoder) withholdsPartialWrite() bool {
 	if !isOnTheWay || !keepsState || !d.keepsLog() && !d.copiesLeader(c) {
 		return false
 	}
+	if l.event.Step == names.Append {
+		s.unwritten.withheld = append(s.unwritten.withheld, d.newEntries()...)
+	}
 	s.end, s.endTerm, s.unwritten.end, s.unwritten.isPartial = end, 0, end, true
 	d.raise(d.partialWrite(), fmt.Sprintf("%s has acknowledged entry %d, and its writes end before that", d.c.NameOf(s.id), s.unwritten.last.Index))
 	return true
+}
+
+// takeWithheld returns the entries of a write, after the withheld ones that it continues.
+func (a *acknowledgement) takeWithheld(entries []spec.Entry) []spec.Entry {
+	earlier := a.withheld
+	a.withheld = nil
+	if len(earlier) == 0 || len(entries) == 0 || earlier[0].Index+uint64(len(earlier)) != entries[0].Index {
+		return entries
+	}
+	return append(earlier, entries...)
 }
 
 // partialWrite names that doubt.

@@ -19,9 +19,10 @@ type acknowledgement struct {
 	last spec.Entry // its term is 0 if the line does not show it
 	end  uint64     // of the log on that line
 
-	isPartial  bool // see [decoder.withholdsPartialWrite]
-	isShown    bool // a later line has had the entry
-	hasCrashed bool // since then
+	isPartial  bool         // see [decoder.withholdsPartialWrite]
+	withheld   []spec.Entry // on those lines
+	isShown    bool         // a later line has had the entry
+	hasCrashed bool         // since then
 }
 
 // mayPrecedeWrite is [decoder.mayPrecedeStep] for a line that writes entries. A grant without its vote is sign enough for that. Under our
@@ -94,14 +95,20 @@ func (d *decoder) excuseUnwritten(leader *server) {
 
 // takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
 func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
-	if d.readLog(c); d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
+	repeatsEarlyLog := d.use.showsBefore&spec.HasLastIndex != 0 && d.keepsLog()
+	switch d.readLog(c); {
+	case repeatsEarlyLog && c.LastIndex < d.s.end && index == d.s.end+1: // the requests of a batch all precede its write
+		d.l.setText(names.Log, "")
+		d.excuse(c, logEnd)
+	case d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}):
 		d.observeBefore(c, logEnd)
 	}
 }
 
 // mayAppendAt reports whether the log in c may be from before an append at an index. One that has grown, and leaves a gap, has that entry misplaced.
 func (d *decoder) mayAppendAt(c spec.State, index uint64) bool {
-	return index <= c.LastIndex+1 || c.LastIndex <= d.s.end || !d.c.WholeRun
+	mayEndBatch := !d.l.hasCommand()
+	return index <= c.LastIndex+1 || c.LastIndex <= d.s.end || mayEndBatch || !d.c.WholeRun
 }
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
@@ -125,7 +132,7 @@ func (d *decoder) lastAccepted(m spec.Message, entries []spec.Entry) spec.Entry 
 		last.Index = d.position(names.Match)
 	case len(entries) > 0:
 		last.Term = entries[len(entries)-1].Term
-	case m.Entries > 0 && d.use.showsBefore&spec.HasLastIndex != 0: // a count hides the conflict that this line may precede
+	case m.Entries > 0 && (d.use.showsBefore&spec.HasLastIndex != 0 || d.c.WholeRun): // a count hides the conflict that this line may precede
 		last.Term = d.c.serverOf(m.From).termOfSent(last.Index, m.Term)
 	}
 	return last
@@ -235,6 +242,7 @@ func (d *decoder) testUnwritten(c spec.State) {
 	s.unwritten.hasCrashed = ack.hasCrashed || crashes
 	switch {
 	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
+		conventions.Settle(&d.c.Recording, d.partialWrite())
 		s.unwritten = acknowledgement{}
 	case !beginsStep || !has(&c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it

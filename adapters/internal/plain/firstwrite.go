@@ -38,9 +38,13 @@ func (d *decoder) placeFirstWrite(index uint64) {
 		return
 	}
 	d.hidesRequests()
-	if s.hasOpenRequest() {
-		s.awaitedEntry = index
-		d.raise(unrefusedRequest, fmt.Sprintf("%s writes entries after a request that it must refuse, and no other request follows", d.c.NameOf(s.id)))
+	if !s.hasOpenRequest() || !d.c.Complete { // a missing request would explain it
+		return
+	}
+	s.awaitedEntry = index
+	d.raise(unrefusedRequest, fmt.Sprintf("%s writes entries after a request that it must refuse, and no other request follows", d.c.NameOf(s.id)))
+	showsExtent := d.l.hasCommand() || d.l.hasAny(names.Entries, names.Count) // a bare index may only begin a batch
+	if showsExtent {
 		d.addExcuse(d.ownAction(unrefusedRequest), conventions.UnwrittenCopy, fmt.Sprintf("server %s wrote entry %d; its request has only entries after %d, which it lacks",
 			d.c.NameOf(s.id), index, s.request.LogIndex))
 	}

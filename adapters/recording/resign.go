@@ -1,0 +1,42 @@
+package recording
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Events with whole states and without messages are read as states (route.go). In a whole run, their Resign must still end a leadership.
+// Its line may precede its step, so only a later append or commit as leader shows that it has not.
+
+// followResign compares a state with a Resign on its line, or on an earlier one. Beside "term", that name is a mere label.
+func (r *stateReader) followResign(rec *ingest.Record) {
+	s, now := r.s, &r.a.After
+	if r.paths[keyTerm] != "currentTerm" || !r.g.WholeRun {
+		return
+	}
+	keepsLeading := r.role == spec.Leader && s.Role == spec.Leader && now.CurrentTerm == s.CurrentTerm
+	switch name := r.g.NameOf(r.a.Server); {
+	case !keepsLeading:
+		s.hasResigned = false
+	case r.isResign():
+		s.hasResigned = true
+		why := "server " + name + " is still Leader after Resign; that step must change its role"
+		conventions.AddExcuse(&r.g.Recording, conventions.Excuse{
+			Doubt: conventions.Doubt{About: "Resign of " + name, Line: uint64(rec.Ref), Why: why},
+			Step:  conventions.KeptLead, Server: uint16(r.a.Server), Term: now.CurrentTerm, Text: bytes.Clone(rec.Text()),
+		})
+	case s.hasResigned && (now.LastIndex > s.LastIndex || now.CommitIndex > s.CommitIndex):
+		s.hasResigned = false
+		conventions.Refute(&r.g.Recording, "Resign of "+name, "appends or commits as Leader of that term")
+	}
+}
+
+// isResign reports whether that is the only label of a state. Beside another, it may be the type of a client's command.
+func (l *line) isResign() bool {
+	isOther := func(label string) bool { return label != "" && label != "Resign" }
+	return slices.Contains(l.labels[:], "Resign") && !slices.ContainsFunc(l.labels[:], isOther)
+}
