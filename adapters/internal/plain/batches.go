@@ -11,6 +11,20 @@ import (
 
 // The action Apply takes one entry. But many programs write one line for all that they have applied at a time, which must not read as a skip.
 
+// dropLoggersOp forgets a lone "op" on the line of an Apply that names no single entry. Loggers use that key too, and a batch has no one command.
+func (d *decoder) dropLoggersOp() {
+	l := d.l
+	if l.paths[names.Command] != "op" || l.stated[names.Command] || l.hasAny(names.Subject, names.Value) {
+		return
+	}
+	hasRange := !l.mayShowStartOfLog() && l.number[names.FirstIndex] < l.number[names.Index]
+	hasOtherKeyInLog := !l.has(names.Index) && gjson.Get(l.text(names.Log), "0.command").Exists()
+	if hasRange || hasOtherKeyInLog {
+		l.setText(names.Command, "")
+		l.present[names.Command] = false
+	}
+}
+
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {
 	l, s := d.l, d.s
@@ -26,8 +40,7 @@ func (d *decoder) mayBeBatch(last uint64) bool {
 func (d *decoder) appliesOnly(index uint64) bool {
 	l := d.l
 	if l.has(names.FirstIndex) {
-		mayBeOfLogger := l.paths[names.Command] == "op" && !l.hasAny(names.Subject, names.Value) && !l.mayShowStartOfLog()
-		return l.hasCommand() && !mayBeOfLogger || d.position(names.FirstIndex) == index
+		return l.hasCommand() || d.position(names.FirstIndex) == index
 	}
 	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
 	return l.hasCommand() || count == 1 && l.has(names.Index) // lastApplied may also have passed a no-op

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -14,6 +15,9 @@ const earlyAppend = "early append"
 
 // takeLogBeforeCopy reads the log in the state c of such a line. entries is nil if it only counts them.
 func (d *decoder) takeLogBeforeCopy(c *spec.State, entries []spec.Entry) {
+	if d.s.owesEntry(1) {
+		d.takeTermOfWrite(*c, entries)
+	}
 	var last spec.Entry
 	if last.Index, _ = d.endOfBatch(); entries != nil {
 		last = entries[len(entries)-1]
@@ -87,12 +91,20 @@ func (d *decoder) withholdsPartialWrite() bool {
 	if !isOnTheWay || !keepsState || !d.keepsLog() && !d.copiesLeader(c) {
 		return false
 	}
-	if l.event.Step == names.Append {
-		s.unwritten.withheld = append(s.unwritten.withheld, d.newEntries()...)
+	if entries := d.newEntries(); l.event.Step == names.Append {
+		d.takeTermOfWrite(c, entries)
+		s.unwritten.withheld = append(s.unwritten.withheld, entries...)
 	}
 	s.end, s.endTerm, s.unwritten.end, s.unwritten.isPartial = end, 0, end, true
 	d.raise(d.partialWrite(), fmt.Sprintf("%s has acknowledged entry %d, and its writes end before that", d.c.NameOf(s.id), s.unwritten.last.Index))
 	return true
+}
+
+// takeTermOfWrite gives a single entry without a term that of the log in c, if that has just grown by it.
+func (d *decoder) takeTermOfWrite(c spec.State, entries []spec.Entry) {
+	if len(entries) == 1 && entries[0].Index == c.LastIndex && c.LastIndex > d.s.end {
+		entries[0].Term = cmp.Or(entries[0].Term, c.LastTerm)
+	}
 }
 
 // takeWithheld returns the entries of a write, after the withheld ones that it continues.

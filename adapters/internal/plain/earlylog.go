@@ -97,9 +97,8 @@ func (d *decoder) excuseUnwritten(leader *server) {
 func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 	repeatsEarlyLog := d.use.showsBefore&spec.HasLastIndex != 0 && d.keepsLog()
 	switch d.readLog(c); {
-	case repeatsEarlyLog && c.LastIndex < d.s.end && index == d.s.end+1: // the requests of a batch all precede its write
-		d.l.setText(names.Log, "")
-		d.excuse(c, logEnd)
+	case repeatsEarlyLog && c.LastIndex < d.s.end && index == d.s.end+1:
+		d.queueRequest(c, index)
 	case d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}):
 		d.observeBefore(c, logEnd)
 	}
@@ -242,7 +241,9 @@ func (d *decoder) testUnwritten(c spec.State) {
 	s.unwritten.hasCrashed = ack.hasCrashed || crashes
 	switch {
 	case crashes && d.shared().committed < ack.last.Index: // the crash may have come before the answer
-		conventions.Settle(&d.c.Recording, d.partialWrite())
+		if len(ack.withheld) == 0 || d.listsLog() { // otherwise nothing compares those entries
+			conventions.Settle(&d.c.Recording, d.partialWrite())
+		}
 		s.unwritten = acknowledgement{}
 	case !beginsStep || !has(&c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it

@@ -281,6 +281,7 @@ func (d *decoder) rememberEnd(c spec.State) {
 	if has(&c, spec.HasLastIndex) {
 		d.testForwarded(c)
 		d.confirmEarlyAppend(&c)
+		d.confirmQueued(&c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
 	}
 	d.testUnwritten(c)
