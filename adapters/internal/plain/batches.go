@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -19,7 +20,11 @@ func (d *decoder) dropLoggersOp() {
 	}
 	hasRange := !l.mayShowStartOfLog() && l.number[names.FirstIndex] < l.number[names.Index]
 	hasOtherKeyInLog := !l.has(names.Index) && gjson.Get(l.text(names.Log), "0.command").Exists()
-	if hasRange || hasOtherKeyInLog {
+	mayBeWrongCommand := hasOtherKeyInLog && !strings.Contains(l.text(names.Log), l.text(names.Command))
+	if mayBeWrongCommand {
+		d.raise("applied op", d.c.NameOf(d.s.id)+` applies an "op" that its log lacks; if that is no command, call it "_op"`)
+	}
+	if hasRange || mayBeWrongCommand {
 		l.setText(names.Command, "")
 		l.present[names.Command] = false
 	}
