@@ -63,7 +63,7 @@ func (d *decoder) moveLogBeforeCopy(c *spec.State, last spec.Entry) bool {
 	return true
 }
 
-// owesEntry reports whether s has acknowledged an index on a line before the write, and has taken no other step since.
+// owesEntry reports whether s has acknowledged an index on a line before the write, and no later step has shown the entry or a crash.
 func (s *server) owesEntry(index uint64) bool {
 	ack := s.unwritten
 	return ack.term == s.term && index <= ack.last.Index && !ack.isShown && !ack.hasCrashed
