@@ -3,6 +3,7 @@ package check
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -111,6 +112,64 @@ func TestRecordsOrLogsRefuteAnEmptyDisk(t *testing.T) {
 		require.NoError(t, os.WriteFile("node1/state-change.log", []byte(moved), 0o644))
 		require.NoError(t, os.WriteFile("node2/state-change.log", []byte(ofFollower.Replace(before)), 0o644))
 		assert.Equal(t, want, exitOnLoss(t, "node1", "node2"), "a follower's high watermark %d", high)
+	}
+}
+
+// brokerLog is a synthetic state-change.log about orders-0. Its lines are a second apart.
+type brokerLog struct{ lines []string }
+
+const movedTopic, deletedTopic = "EEXpCEVUSOe1TU2oseAK8Q", "Py0Wn17LSjKSDqz8VKLjnA"
+
+func (l brokerLog) with(broker int, format string, values ...any) brokerLog {
+	text := fmt.Sprintf(format, values...)
+	line := fmt.Sprintf("[2026-12-31 12:00:%02d,000] INFO [Broker id=%d] %s (state.change.logger)\n", len(l.lines), broker, text)
+	return brokerLog{append(slices.Clone(l.lines), line)}
+}
+
+func (l brokerLog) creates(broker int, topic string) brokerLog {
+	return l.with(broker, "Creating new partition orders-0 with topic id %s.", topic)
+}
+
+func (l brokerLog) follows(broker, leader, epoch, end int) brokerLog {
+	return l.with(broker, "Follower orders-0 starts at leader epoch %d from offset %d with partition epoch %[1]d and high watermark %[2]d. Current leader is %d.", epoch, end, leader)
+}
+
+func (l brokerLog) leads(broker, epoch, end int) brokerLog {
+	return l.with(broker, "Leader orders-0 with topic id Some(%s) starts at leader epoch %d from offset %d with partition epoch %[2]d, high watermark %[3]d, ISR [%d].", movedTopic, epoch, end, broker)
+}
+
+// returns adds the restart after which broker 1 leads with a new log directory, as in the recording moved-partition.
+func (l brokerLog) returns(end int) brokerLog {
+	return l.creates(1, movedTopic).follows(1, -1, 1, end).leads(1, 2, end)
+}
+
+// exitWith checks the lines together with some folder of that recording.
+func (l brokerLog) exitWith(t *testing.T, folder string) int {
+	require.NoError(t, os.WriteFile("state-change.log", []byte(strings.Join(l.lines, "")), 0o644))
+	return exitOnLoss(t, folder, "state-change.log")
+}
+
+func TestADeletedTopicAccusesNoMove(t *testing.T) {
+	enterRecording(t, "moved-partition")
+	var none brokerLog
+	deleted := none.creates(2, deletedTopic).follows(2, 1, 0, 0).follows(2, 1, 1, 500)
+	newestFirst := none.creates(1, movedTopic).leads(1, 0, 0).follows(1, -1, 1, 101).returns(100).lines
+	for name, test := range map[string]struct {
+		log  brokerLog
+		want int
+	}{
+		"its follower":                      {deleted.returns(100), 0},
+		"one that follows the new topic":    {deleted.creates(2, movedTopic).follows(2, 1, 0, 0).follows(2, 1, 1, 100).returns(100), 0},
+		"and has seen more of it":           {deleted.creates(2, movedTopic).follows(2, 1, 0, 0).follows(2, 1, 1, 101).returns(100), 1},
+		"another one that has seen more":    {deleted.follows(3, 1, 1, 101).returns(100), 1},
+		"one whose id is torn":              {none.creates(2, movedTopic[:9]).follows(2, 1, 1, 101).returns(100), 1},
+		"the winner has followed it":        {none.creates(1, deletedTopic).follows(1, 2, 1, 500).returns(100), 0},
+		"only its epoch shows that":         {none.follows(1, 2, 1, 500).creates(1, movedTopic).leads(1, 0, 0).returns(100), 0},
+		"a restart within the epoch":        {none.follows(1, 2, 1, 500).returns(100), 1},
+		"the epoch falls, and the time too": {brokerLog{slices.Concat(newestFirst[2:], newestFirst[:2])}, 1},
+	} {
+		assert.Equal(t, test.want, test.log.exitWith(t, "node1/meta"), name)
+		assert.Equal(t, test.want, test.log.exitWith(t, "node1"), name+", with the disk")
 	}
 }
 

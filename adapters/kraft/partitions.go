@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/partitions"
@@ -58,14 +59,17 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 }
 
 // followCreation marks the first epoch that a process enters for a partition. In Kafka 3, a follower prints its new epoch as the
-// previous one, so only the line that creates the partition shows a restart.
+// previous one, so only the line that creates the partition shows a restart. It also has the id of a follower's topic.
 func (d *decoder) followCreation(line []byte, e *partitions.Event) {
 	key := func(partition string) string { return fmt.Sprint(e.Broker, " ", partition) }
 	if rest, found := after(line, "] Creating new partition "); found {
 		d.created = lists.With(d.created, key(string(valueAt(rest))), true)
+		d.topics = lists.With(d.topics, key(string(valueAt(rest))), createdTopicID(rest))
 	} else if e.Kind == partitions.Starts && d.created[key(e.Partition)] {
 		e.Restarted = true
+		hidden.SetCreatedTopic(e, d.topics[key(e.Partition)])
 		delete(d.created, key(e.Partition))
+		delete(d.topics, key(e.Partition))
 	}
 }
 
@@ -178,6 +182,16 @@ func topicID(b []byte) string {
 	}
 	if _, inside, _, ok := body(valueAt(rest)); ok {
 		return string(inside)
+	}
+	return ""
+}
+
+// createdTopicID reads the id in "with topic id 7zWVovWqTEWHOx6xvHxjxg.". A torn id is unknown, since it would pass for another topic's.
+func createdTopicID(b []byte) string {
+	const length = 22
+	rest, _ := after(b, "with topic id ")
+	if id, _, _ := bytes.Cut(rest, []byte(".")); len(id) == length {
+		return string(id)
 	}
 	return ""
 }

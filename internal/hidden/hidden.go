@@ -52,6 +52,19 @@ func SetNewDisk(e election, isNew bool, topic string) { *e.newDisk() = NewDiskMa
 // HasNewDisk returns the [NewDiskMark] of an election.
 func HasNewDisk(e election) bool { return e.newDisk().hasNewDisk }
 
+// CreatedTopic is the id of the topic for which a broker has just created a partition. The line of a follower does not have it.
+type CreatedTopic struct{ id string }
+
+func (t *CreatedTopic) created() *CreatedTopic { return t }
+
+type event interface{ created() *CreatedTopic }
+
+// SetCreatedTopic sets the [CreatedTopic] of an event.
+func SetCreatedTopic(e event, id string) { e.created().id = id }
+
+// CreatedTopicOf returns the [CreatedTopic] of an event. It is empty if no line shows it.
+func CreatedTopicOf(e event) string { return e.created().id }
+
 // LeadersLog is what a leader has logged, after a restart, of the records with which it begins its epoch. It is 0 if that decides nothing.
 type LeadersLog uint8
 

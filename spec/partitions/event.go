@@ -1,5 +1,7 @@
 package partitions
 
+import "github.com/tracecheck/tracecheck/internal/hidden"
+
 // Kind is what an [Event] is.
 type Kind uint8
 
@@ -56,7 +58,11 @@ type Event struct {
 
 	// Restarted says of Starts that this process has not had the partition before, and of Elected that Broker may have crashed since it was in sync.
 	Restarted bool
+
+	createdTopic
 }
+
+type createdTopic = hidden.CreatedTopic
 
 // Leads reports whether the broker begins to lead.
 func (e *Event) Leads() bool { return e.Kind == Starts && e.Leader == e.Broker }

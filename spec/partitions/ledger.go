@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
@@ -62,6 +63,10 @@ type replica struct {
 	cut       int    // 1 more than the number of its cut in this epoch; 0 if there is none
 	grew      growth
 	restart   spec.Ref // see [partition.restartBefore]
+
+	// The lines of a follower have no id, so a partition may have replicas of a deleted topic of the same name.
+	topic      string // the id that its broker has shown last; empty if unknown
+	generation int    // how often its epoch has fallen while that id was unknown
 }
 
 // growth is the last epoch in which a replica's log is known to have grown. It is zero if none is known.
@@ -254,7 +259,7 @@ func (p *partition) starts(e *Event, at mark) {
 		p.leaves(r, e)
 	}
 	r.mark, r.epoch, r.end, r.high, r.cut = at, e.Epoch, e.End, e.High, 0
-	r.restart = restart
+	r.restart, r.topic = restart, cmp.Or(e.Topic, hidden.CreatedTopicOf(e), r.topic)
 }
 
 // restartBefore returns the line of a restart since which the log of a broker that enters an epoch has not grown, or 0. Kafka
@@ -276,6 +281,9 @@ func (p *partition) leaves(r *replica, e *Event) {
 	if r.cut == 0 && !r.again && r.end > 0 {
 		before := *r
 		p.past = append(p.past, &before)
+	}
+	if r.topic == "" && e.Epoch < r.epoch && e.Time > r.time { // if the time falls too, the pieces of a log are out of order
+		r.generation++
 	}
 	if e.End > r.end {
 		r.grew = growth{r.epoch, r.end, e.End}

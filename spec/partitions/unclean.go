@@ -186,11 +186,19 @@ func (p *partition) committedBefore(l *leadership) (high uint64) {
 		high = before.high
 	}
 	for _, r := range slices.Concat(p.past, p.followers) {
-		if r.epoch < l.epoch {
+		if r.epoch < l.epoch && !p.isOfOtherTopic(r) {
 			high = max(high, r.high)
 		}
 	}
 	return high
+}
+
+// isOfOtherTopic reports whether the lines of its broker show that a replica only has the name of the partition.
+func (p *partition) isOfOtherTopic(r *replica) bool {
+	if r.topic == "" {
+		return r.generation < p.replica(r.broker).generation
+	}
+	return p.topic != "" && r.topic != p.topic
 }
 
 // listKeptLogs lets an account of the brokers' logs refute what one of the disks suspects or excuses.
