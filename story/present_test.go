@@ -3,6 +3,7 @@ package story_test
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -164,6 +165,47 @@ func TestComplaintsThatStopLeaveAMemberUnknown(t *testing.T) {
 		reports := reportsOn(t, complaintsOfConsul(quiet))
 		require.Len(t, reports, 1)
 		require.Equal(t, want, reports[0].Health.Word(), "after %d s", quiet)
+	}
+}
+
+// TestNuRaftLeaderSaysThatAFollowerIsBack: in these synthetic logs, server 3 restarts in the same term and refuses no entry.
+func TestNuRaftLeaderSaysThatAFollowerIsBack(t *testing.T) {
+	line := func(second int, text string) string {
+		return fmt.Sprintf("2026-03-02T10:%02d:%02d.000_000+00:00 [7f3a] [INFO] %s\t[raft_server.cxx:1, f()]\n", second/60, second%60, text)
+	}
+	start := func(second, id int) []string {
+		return []string{line(second, "=== INIT RAFT SERVER ==="), line(second, "peer 1: DC ID 0, n1:1, voting member, 1"), fmt.Sprintf("my id: %d, voting_member\n", id)}
+	}
+	misses := func(from int) (lines []string) {
+		for second := from; second < from+19; second++ {
+			lines = append(lines, line(second, "peer (3) response error: failed to connect to peer 3, n3:1, error 111, Connection refused"))
+		}
+		return lines
+	}
+	recovers := func(second int) []string {
+		return []string{line(second, "recovered from RPC failure from peer 3, 25 errors")}
+	}
+	votes := []string{line(2, "[BECOME FOLLOWER] term 1"), line(2, "decision: O (grant), voted_for 1, term 1")}
+	leads := []string{
+		line(2, "[VOTE INIT] my id 1, my role candidate, term 1, log idx 0, log term 0"), line(2, "[VOTE RESP] peer 2 (O), resp term 1"),
+		line(2, "Server is elected as leader for term 1"), line(3, "declined append: peer 2, prev next log idx 2"),
+	}
+	for name, test := range map[string]struct {
+		leader []string
+		want   health.Word
+	}{
+		"it has only started":       {nil, health.Unknown},
+		"it has answered":           {recovers(41), health.Works},
+		"but before its last start": {recovers(35), health.Unknown},
+		"and is missed again":       {slices.Concat(recovers(41), misses(50)), health.Degraded},
+	} {
+		reports := reportsOn(t, []file{
+			{name: "n1.log", lines: slices.Concat(start(0, 1), leads, misses(10), test.leader)},
+			{name: "n2.log", lines: slices.Concat(start(0, 2), votes)},
+			{name: "n3.log", lines: slices.Concat(start(0, 3), votes, start(40, 3))},
+		})
+		require.Len(t, reports, 1)
+		require.Equal(t, test.want, reports[0].Health.Word(), name)
 	}
 }
 

@@ -42,6 +42,11 @@ lines:
     why: append requests and answers
     note: reaches
     peer: $peer
+  - pattern: '^recovered from RPC failure from peer (?P<peer>\d+),'
+    source: src/raft_server.cxx
+    why: append requests and answers
+    note: reaches
+    peer: $peer
   - pattern: '^shutting down raft core'
     source: src/raft_server.cxx
     note: shuts-down
