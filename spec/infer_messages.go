@@ -252,7 +252,7 @@ func (m *Machine) noteRoleInTerm(s *server, a *Action) {
 	// A vote may be logged without its request. Remember the log with which s campaigns, to compare such a vote with it.
 	if s.campaignsOn(a) {
 		if l, ok := m.exactLog(s); ok {
-			s.campaigns.noteKnownLog(offered{term, l.End, m.lastTerm(l), m.by}, m.lineIsState)
+			s.campaigns.noteKnownLog(offered{term, l.End, m.lastTerm(l), m.by}, m.lineIsState || m.Group.WholeRun)
 		}
 	}
 }

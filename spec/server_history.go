@@ -48,9 +48,8 @@ type campaigns struct {
 	lastKnown Message   // the term and the log of its last election in which that log was known; only with [Group.Implied]
 	votedLogs []offered // by the ID of a voter: the log for which that voter gave its last vote
 
-	// Only in a recording of states.
-	offers []offered // the latest, oldest first
-	terms  campaignTerms
+	offers []offered     // the latest, oldest first; only in a whole run or a recording of states
+	terms  campaignTerms // only in such a recording
 }
 
 func (c *campaigns) begin(term uint64)          { c.lastTerm = term }
@@ -73,11 +72,11 @@ func (c *campaigns) votedLog(voter ID) *offered {
 const maxCandidacies = 8
 
 // noteKnownLog remembers the log with which the server campaigns. If a crash has let it stand twice in a term, a vote may be for
-// either log that its states show.
-func (c *campaigns) noteKnownLog(o offered, isState bool) {
+// either log that its lines show. keepsHistory says that it is still compared with a vote that comes after the next election.
+func (c *campaigns) noteKnownLog(o offered, keepsHistory bool) {
 	c.lastKnown = Message{Term: o.term, LogIndex: o.lastIndex, LogTerm: o.lastTerm}
 	switch known := c.offeredIn(o.term); {
-	case !isState:
+	case !keepsHistory:
 	case known == nil:
 		c.offers = append(c.offers[max(0, len(c.offers)+1-maxCandidacies):], o)
 	case o.outranks(known.lastIndex, known.lastTerm):

@@ -136,13 +136,14 @@ func (d *decoder) writesNothing(last spec.Entry) bool {
 // it does not show which entries have arrived.
 func (d *decoder) followOffers(x exchange) {
 	s, leader := d.s, x.peer
-	if x.request != spec.AppendEntriesRequest || !d.isRecorded() {
+	if x.request != spec.AppendEntriesRequest {
 		return
 	}
-	if !d.l.event.Receives { // a server writes before it sends its answer
-		if d.l.event.Response && d.l.event.Sends {
-			conventions.NoteLogAfterWrite(&d.c.Recording)
-		}
+	sendsAnswer := d.l.event.Response && d.l.event.Sends
+	if sendsAnswer && (d.isRecorded() || d.isAction() && d.showsLogEnd()) { // a server writes before it sends its answer
+		conventions.NoteLogAfterWrite(&d.c.Recording)
+	}
+	if !d.l.event.Receives || !d.isRecorded() {
 		return
 	}
 	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
