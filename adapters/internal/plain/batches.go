@@ -19,22 +19,29 @@ func (d *decoder) dropLoggersOp() {
 		return
 	}
 	hasRange := !l.mayShowStartOfLog() && l.number[names.FirstIndex] < l.number[names.Index]
-	hasOtherKeyInLog := !l.has(names.Index) && gjson.Get(l.text(names.Log), "0.command").Exists()
-	mayBeWrongCommand := hasOtherKeyInLog && !strings.Contains(l.text(names.Log), l.text(names.Command))
-	if mayBeWrongCommand {
+	countsBatch := d.position(names.Index) == d.s.lastApply+l.countOfEntries() && (l.number[names.Count] > 1 || l.has(names.Entries))
+	repeatsAction := strings.EqualFold(strings.Trim(l.text(names.Command), `"`), l.title)
+	mayBeCommand := !hasRange && !countsBatch && !repeatsAction
+	hasOtherKeyInLog := (!l.has(names.Index) || l.has(names.FirstIndex)) && gjson.Get(l.text(names.Log), "0.command").Exists()
+	switch {
+	case mayBeCommand && (!hasOtherKeyInLog || strings.Contains(l.text(names.Log), l.text(names.Command))):
+		return
+	case mayBeCommand:
 		d.raise("applied op", d.c.NameOf(d.s.id)+` applies an "op" that its log lacks; if that is no command, call it "_op"`)
 	}
-	if hasRange || mayBeWrongCommand {
-		l.setText(names.Command, "")
-		l.present[names.Command] = false
-	}
+	l.setText(names.Command, "")
+	l.present[names.Command] = false
 }
 
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {
 	l, s := d.l, d.s
 	commit := max(d.position(names.Commit), s.commit)
-	if !l.has(names.Commit) {
+	switch {
+	case l.has(names.Commit):
+	case l.hasAny(names.FirstIndex, names.Count, names.Entries): // it shows its batch, and a follower's commit needs no line
+		commit = max(commit, d.shared().committed)
+	default:
 		commit = max(commit, s.told.allowed)
 	}
 	skipsCommitted := last > s.lastApply+1 && last <= commit
@@ -47,8 +54,12 @@ func (d *decoder) appliesOnly(index uint64) bool {
 	if l.has(names.FirstIndex) {
 		return l.hasCommand() || d.position(names.FirstIndex) == index
 	}
-	count := max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
-	return l.hasCommand() || count == 1 && l.has(names.Index) // lastApplied may also have passed a no-op
+	return l.hasCommand() || l.countOfEntries() == 1 && l.has(names.Index) // lastApplied may also have passed a no-op
+}
+
+// countOfEntries returns how many entries a line lists or counts.
+func (l *line) countOfEntries() uint64 {
+	return max(l.number[names.Count], gjson.Get(l.text(names.Entries), "#").Uint())
 }
 
 // batchOfOne returns the entry at an index, and whether the line applies it as a list of one.
