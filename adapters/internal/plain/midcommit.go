@@ -72,7 +72,8 @@ func (d *decoder) commitsEarly(c spec.State, index uint64) bool {
 	s, u := d.s, d.use
 	switch {
 	case index <= s.commit, index > d.shared().committed, !d.c.isReadFromStart, !d.mayTakeRequest(c):
-	case s.told.awaited != 0, s.unfinished.kind == writing, d.showsLogEnd() && d.takesEntriesUnasked(c):
+	case s.told.awaited != 0, s.unfinished.kind == writing, d.showsLogEnd() && d.takesEntriesUnasked(c),
+		d.isRecorded() && s.mustRefuse(): // its last request allows nothing
 		return d.copiesLeader(c)
 	case u.commitsFirst == spec.Fails:
 	case index <= s.told.allowed:

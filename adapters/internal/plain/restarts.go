@@ -168,6 +168,9 @@ func (d *decoder) restart(c spec.State) {
 	}
 	d.step(spec.Restart, c)
 	s.restart(d.guesses)
+	if has(&c, spec.HasCommit) { // for more than it has loaded, it needs another request
+		s.told.commit, s.told.allowed = min(s.told.commit, c.CommitIndex), min(s.told.allowed, c.CommitIndex)
+	}
 	if mayBeOfProgram {
 		d.doubtKey(l.first(names.NewCommit, names.Commit))
 		d.step(spec.Observe, shown)
