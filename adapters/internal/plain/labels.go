@@ -5,7 +5,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -56,7 +55,6 @@ func (d *decoder) observeLabelled(c spec.State) {
 			d.testSentEntries(c)
 		}
 		d.observeState(c)
-		d.testLeadersEntries()
 		d.followLabel(c)
 	}
 }
@@ -87,17 +85,6 @@ func (d *decoder) testSentEntries(c spec.State) {
 	leader, end := d.leaderOf(c.CurrentTerm), d.l.highestEnd()
 	if d.c.WholeRun && d.knowsOrder() && leader.sentEnd != 0 && end > max(leader.sentEnd, leader.recorded.snapshot.Index) {
 		d.raise("unsent entry", fmt.Sprintf("%s has entry %d, which no request of its leader %s has carried", d.c.NameOf(d.s.id), end, d.c.NameOf(leader.id)))
-	}
-}
-
-// testLeadersEntries doubts a log that is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
-func (d *decoder) testLeadersEntries() {
-	s, leader := d.s, d.leaderOf(d.s.endTerm)
-	showsAppendsFirst := d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly
-	hasUnnamedRequests := d.c.Conventions.Denies(conventions.Requests) // a named one shows what the leader has
-	if hasUnnamedRequests && showsAppendsFirst && leader != nil && leader.leads(s.endTerm) && s.end > leader.end {
-		d.raise("entry ahead", fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown",
-			d.c.NameOf(s.id), s.end, s.endTerm, d.c.NameOf(leader.id)))
 	}
 }
 

@@ -8,26 +8,48 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A leader may log each ClientRequest of a batch before it writes them all. One that loses its entries writes the same lines, so
-// a later log of that leader must show them.
+// A leader may log each ClientRequest of a batch before it writes them all, and may send an entry before it logs that. One that loses its
+// entries, or a follower that invents one, writes the same lines. So a later log of that leader must show them.
 
 // queueRequest takes the log out of the state c of such a request, since it lacks the entry before this index.
 func (d *decoder) queueRequest(c *spec.State, index uint64) {
 	d.l.setText(names.Log, "")
 	d.excuse(c, logEnd)
-	d.s.queued = spec.Entry{Index: index - 1, Term: d.s.term}
-	d.raise(d.queuedRequests(), fmt.Sprintf("%s takes entry %d beside a log that lacks the one before it, and no later line shows that", d.c.NameOf(d.s.id), index))
+	d.awaitEntry(d.s, index-1, fmt.Sprintf("%s takes entry %d beside a log that lacks the one before it, and no later line shows that", d.c.NameOf(d.s.id), index))
 }
 
-// queuedRequests names that doubt.
-func (d *decoder) queuedRequests() string {
-	return d.ownAction(fmt.Sprint("requests of term ", d.s.queued.Term))
+// testLeadersEntries doubts a whole state whose log is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
+func (d *decoder) testLeadersEntries() {
+	s, leader := d.s, d.leaderOf(d.s.endTerm)
+	if leader == nil || s.end <= leader.end || !leader.leads(s.endTerm) {
+		return
+	}
+	requests := d.uses["ClientRequest"]
+	showsEachAppend := requests != nil && requests.showsBefore == 0 && leader.endTerm == leader.term && !leader.recorded.isOutdated // its no-op needs no line
+	hasUnnamedRequests := d.hasMereLabel() && d.c.Conventions.Denies(conventions.Requests)                                          // a named one shows what the leader has
+	if d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly && (showsEachAppend || hasUnnamedRequests) {
+		d.awaitEntry(leader, s.end, fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown", d.c.NameOf(s.id), s.end, s.endTerm, d.c.NameOf(leader.id)))
+	}
+}
+
+// awaitEntry prevents a pass until the log of a leader shows the entry of its term at an index.
+func (d *decoder) awaitEntry(leader *server, index uint64, why string) {
+	if leader.queued.Term != leader.term {
+		leader.queued = spec.Entry{Term: leader.term}
+	}
+	leader.queued.Index = max(leader.queued.Index, index)
+	d.raise(d.awaitedEntries(leader), why)
+}
+
+// awaitedEntries names that doubt.
+func (d *decoder) awaitedEntries(leader *server) string {
+	return fmt.Sprint("requests of term ", leader.queued.Term, " of ", d.c.NameOf(leader.id))
 }
 
 // confirmQueued takes a later state c of that server, which shows the end of its log.
 func (d *decoder) confirmQueued(c *spec.State) {
 	if s := d.s; s.queued.Index != 0 && !lacks(*c, s.queued) {
-		conventions.Settle(&d.c.Recording, d.queuedRequests())
+		conventions.Settle(&d.c.Recording, d.awaitedEntries(s))
 		s.queued = spec.Entry{}
 	}
 }

@@ -140,6 +140,7 @@ func (d *decoder) followRecordedState() {
 	if was.leads && s.recorded.leads {
 		d.testOwnEntries()
 	}
+	d.testLeadersEntries()
 	d.followUnprovenCommit(was)
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
@@ -150,7 +151,7 @@ func (d *decoder) followRecordedState() {
 	if restarts || was.endTerm == s.term { // no conflict removes an entry of that term
 		d.testAppendedEntries(was)
 	}
-	d.testFallingCommit()
+	d.testFallingCommit(was)
 	if d.showsSnapshot() {
 		d.followSnapshot(was)
 	}
@@ -205,10 +206,11 @@ func (d *decoder) testOwnEntries() {
 }
 
 // testFallingCommit doubts a commit index that falls, if its server logs no messages. The machine would assume a late request, as raft.tla
-// allows. Among states, only the header allows that. A fall to 0 suggests a restart, and so does any if lines may be missing.
-func (d *decoder) testFallingCommit() {
+// allows. Among states, only the header allows that. A follower's fall to 0 suggests a restart, and so does any if lines may be missing.
+func (d *decoder) testFallingCommit(was recordedState) {
 	s, commit := d.s, d.s.recorded.commit
-	falls := commit < s.keptCommit && commit > 0 && s.recorded.openLabel == ""
+	keepsCampaign := d.l.role == spec.Candidate && was.term == s.term // a restart would end it
+	falls := commit < s.keptCommit && (commit > 0 || keepsCampaign) && s.recorded.openLabel == ""
 	if d.l.event.Step.Topic() != names.OfProcess || d.use.showsAfter&spec.HasCommit != 0 { // otherwise it may show the state before the crash
 		s.keptCommit = commit
 	}
