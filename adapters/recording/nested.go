@@ -25,7 +25,7 @@ func isNestedEvent(line gjson.Result) bool {
 }
 
 // nativePaths have the values that only the reader of native actions checks.
-var nativePaths = []string{"before", "stateHash", "after.config", "entry.config"}
+var nativePaths = []string{"stateHash", "after.config", "entry.config"}
 
 // nativePath returns the first of those that a line has, or "".
 func nativePath(line gjson.Result) string {
@@ -75,7 +75,7 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 // doubtNativeValue prevents a pass if a later event has a value that its reader leaves out.
 func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
 	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
-	if !mayHave("before") && !mayHave("stateHash") && !mayHave("config") {
+	if !mayHave("stateHash") && !mayHave("config") {
 		return
 	}
 	if path := nativePath(gjson.ParseBytes(rec.Data)); path != "" {

@@ -25,7 +25,7 @@ const openingStates = 64
 type opening struct {
 	isOpen           bool // false after them, and in the saved state of an earlier release
 	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
-	lacksEffect      bool // likewise for a VoteAccepted or an Append, whose line has no message
+	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun       bool // by a header, which the reader may have yet to reach
 	config           string
 	lines            []keptLine

@@ -49,13 +49,13 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 	case ofAction:
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
-		mayBeAction := p.paths[keyTerm] == "currentTerm" && object.Get("action").Exists()
+		mayBeAction := p.paths[keyTerm] == "currentTerm" && (object.Get("action").Exists() || object.Get("event").Exists())
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
-		p.isAction = s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
+		p.isAction = mayBeAction && s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
 		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}

@@ -160,10 +160,14 @@ func TestUnwrittenEntryIsOneFinding(t *testing.T) {
 	assert.Contains(t, string(findings[0].Line), request)
 }
 
-// TestLateNativeValue: the first lines have made the input one of events, whose reader leaves out "before".
+// TestLateNativeValue: the first lines have made the input one of events, whose reader leaves out "stateHash", and checks "before".
 func TestLateNativeValue(t *testing.T) {
 	text := wholeHeader + write(draw(1, 200, ""), func(s *step) object { return wordings[2].line(s, true) }, true)
-	for value, want := range map[string]string{`"note":"before"`: "conforms", `"before":{"currentTerm":0}`: "inconclusive"} {
+	for value, want := range map[string]string{
+		`"note":"stateHash"`:         "conforms",
+		`"stateHash":"ab"`:           "inconclusive",
+		`"before":{"currentTerm":0}`: fmt.Sprint("violation at ", strings.Count(text, "\n")),
+	} {
 		got, detail := outcome(judge(t, strings.TrimSuffix(text, "}\n")+","+value+"}\n", check.Options{}))
 		assert.Equal(t, want, got, detail)
 	}
