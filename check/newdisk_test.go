@@ -173,28 +173,6 @@ func TestADeletedTopicAccusesNoMove(t *testing.T) {
 	}
 }
 
-func TestAnEmptyPartitionLosesNothingWithItsDisk(t *testing.T) {
-	enterRecording(t, "moved-partition")
-	var none brokerLog
-	created := none.creates(1, movedTopic).leads(1, 0, 0)
-	stopped := created.follows(1, -1, 1, 0) // as in a controlled shutdown
-	for name, test := range map[string]struct {
-		log  brokerLog
-		want int
-	}{
-		"its leader has stopped with no record": {stopped.returns(0), 0},
-		"and leads at once":                     {stopped.creates(1, movedTopic).leads(1, 2, 0), 0},
-		"no line shows a restart":               {stopped.leads(1, 2, 0), 1},
-		"it has stopped with one":               {created.with(1, "Follower orders-0 starts at leader epoch 1 from offset 1 with partition epoch 1 and high watermark 0. Current leader is -1.").returns(0), 1},
-		"it has crashed":                        {created.returns(0), 1},
-		"and restarted twice":                   {created.creates(1, movedTopic).follows(1, -1, 1, 0).returns(0), 1},
-		"another broker has led in between":     {created.follows(1, 2, 1, 0).creates(1, movedTopic).leads(1, 2, 0), 1},
-		"only a follower was empty":             {created.follows(2, 1, 0, 0).follows(2, -1, 1, 0).returns(0), 1},
-	} {
-		assert.Equal(t, test.want, test.log.exitWith(t, "node1/meta"), name)
-	}
-}
-
 // TestKafka3ShowsThatANewLeaderHadCrashed: all 25 records were acknowledged under acks=all. The lost tail is synthetic.
 func TestKafka3ShowsThatANewLeaderHadCrashed(t *testing.T) {
 	require.EqualValues(t, 25, reportOnRecords(t, "power-cut-logs-3.9.tar.xz").Losses()[0].Doubtful)

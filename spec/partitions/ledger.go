@@ -49,7 +49,6 @@ type leadership struct {
 	eligible       []int    // the brokers that had all that was committed when it was elected; nil if unknown
 	elected        mark     // where eligible was shown
 	restart        spec.Ref // see [partition.restartBefore]
-	endedEmpty     bool     // its process has then entered an epoch without a leader, and its log had no record
 }
 
 // replica is a broker's copy of a partition, as it was when the broker began its present epoch.
@@ -285,9 +284,6 @@ func (p *partition) leaves(r *replica, e *Event) {
 	}
 	if r.topic == "" && e.Epoch < r.epoch && e.Time > r.time { // if the time falls too, the pieces of a log are out of order
 		r.generation++
-	}
-	if l := p.leadership(r.epoch); l != nil && l.broker == e.Broker && !e.Restarted {
-		l.endedEmpty = e.Leader < 0 && e.End == 0
 	}
 	if e.End > r.end {
 		r.grew = growth{r.epoch, r.end, e.End}

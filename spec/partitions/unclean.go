@@ -175,19 +175,9 @@ func (l *Ledger) ExcuseMoves(hasKept func(partition, topic string, leader int, e
 }
 
 // hasKeptLog reports whether a broker has restarted, and then begun to lead with records, among them all that are known to be committed.
-// l may be nil. The first line of a process does not show that, since it may repeat an epoch that began long before. A partition that
-// was empty had nothing to lose.
+// l may be nil. The first line of a process does not show that, since it may repeat an epoch that began long before.
 func (p *partition) hasKeptLog(l *leadership) bool {
-	if l == nil || l.restart == 0 || l.start < p.committedBefore(l) {
-		return false
-	}
-	return l.hasLineOfRestart() && l.start > 0 || p.wasEmptyBefore(l)
-}
-
-// wasEmptyBefore reports whether the last leader has stepped down without a record, and only an epoch without a leader came between.
-func (p *partition) wasEmptyBefore(l *leadership) bool {
-	before := p.previous(l)
-	return before != nil && before.endedEmpty && before.epoch+2 == l.epoch
+	return l.hasLineOfRestart() && l.restart != 0 && l.start > 0 && l.start >= p.committedBefore(l)
 }
 
 // committedBefore returns the highest high watermark that the last leader or any replica has shown before a leadership.
