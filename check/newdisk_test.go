@@ -173,6 +173,22 @@ func TestADeletedTopicAccusesNoMove(t *testing.T) {
 	}
 }
 
+// TestALaterTopicExcusesNoMove: the follower's log begins after the first topic was created, and has the first line about the second.
+func TestALaterTopicExcusesNoMove(t *testing.T) {
+	enterRecording(t, "moved-partition")
+	for high, want := range map[int]int{100: 0, 101: 1} {
+		log := brokerLog{}.follows(2, 1, 1, high).returns(100).creates(2, deletedTopic).follows(2, 1, 0, 0)
+		assert.Equal(t, want, log.exitWith(t, "node1/meta"), "high watermark %d", high)
+	}
+}
+
+// TestEmptyLogOfANewProcessProvesNothing: after a crash, Kafka repeats the old epoch, already with the log of the new disk.
+func TestEmptyLogOfANewProcessProvesNothing(t *testing.T) {
+	enterRecording(t, "moved-partition")
+	log := brokerLog{}.creates(1, movedTopic).leads(1, 0, 0).creates(1, movedTopic).leads(1, 0, 0).follows(1, -1, 1, 0).leads(1, 2, 0)
+	assert.Equal(t, 1, log.exitWith(t, "node1/meta"))
+}
+
 // TestKafka3ShowsThatANewLeaderHadCrashed: all 25 records were acknowledged under acks=all. The lost tail is synthetic.
 func TestKafka3ShowsThatANewLeaderHadCrashed(t *testing.T) {
 	require.EqualValues(t, 25, reportOnRecords(t, "power-cut-logs-3.9.tar.xz").Losses()[0].Doubtful)

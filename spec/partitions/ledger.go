@@ -282,7 +282,8 @@ func (p *partition) leaves(r *replica, e *Event) {
 		before := *r
 		p.past = append(p.past, &before)
 	}
-	if r.topic == "" && e.Epoch < r.epoch && e.Time > r.time { // if the time falls too, the pieces of a log are out of order
+	beginsAnew := e.Epoch < r.epoch && e.Time > r.time                                       // if the time falls too, the pieces of a log are out of order
+	if r.topic == "" && beginsAnew && cmp.Or(e.Topic, hidden.CreatedTopicOf(e)) == p.topic { // otherwise it is the new line that has another topic
 		r.generation++
 	}
 	if e.End > r.end {
