@@ -27,6 +27,7 @@ type opening struct {
 	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
 	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun       bool // by a header, which the reader may have yet to reach
+	highestTerm      uint64
 	config           string
 	lines            []keptLine
 }
@@ -46,12 +47,15 @@ func (r *reader) survey(l *line, text []byte) {
 	}
 	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
 	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
+	// A Timeout that leaves a follower may begin a pre-vote, but that raises no term. A cluster may start in term 1.
+	lacksCandidate := l.role == spec.Follower && l.numbers[keyTerm] > max(o.highestTerm, 1) && l.hasOnlyLabel("Timeout")
+	o.highestTerm = max(o.highestTerm, l.numbers[keyTerm])
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
 	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case l.isAction && !l.isEvent && (o.isWholeRun || r.in.Groups.WholeRun) && r.events.ContradictsAnswer(text):
+	case l.isAction && !l.isEvent && (o.isWholeRun || r.in.Groups.WholeRun) && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
 	}
 }

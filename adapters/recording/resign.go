@@ -2,7 +2,6 @@ package recording
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -22,7 +21,7 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 	switch name := r.g.NameOf(r.a.Server); {
 	case !keepsLeading:
 		s.hasResigned = false
-	case r.isResign():
+	case r.hasOnlyLabel("Resign"):
 		s.hasResigned = true
 		why := "server " + name + " is still Leader after Resign; that step must change its role"
 		conventions.AddExcuse(&r.g.Recording, conventions.Excuse{
@@ -33,10 +32,4 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 		s.hasResigned = false
 		conventions.Refute(&r.g.Recording, "Resign of "+name, "appends or commits as Leader of that term")
 	}
-}
-
-// isResign reports whether that is the only label of a state. Beside another, it may be the type of a client's command.
-func (l *line) isResign() bool {
-	isOther := func(label string) bool { return label != "" && label != "Resign" }
-	return slices.Contains(l.labels[:], "Resign") && !slices.ContainsFunc(l.labels[:], isOther)
 }

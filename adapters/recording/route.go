@@ -49,13 +49,13 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 	case ofAction:
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
-		mayBeAction := p.paths[keyTerm] == "currentTerm" && (object.Get("action").Exists() || object.Get("event").Exists())
+		mayBeAction := p.paths[keyTerm] == "currentTerm" && object.Get("action").Exists()
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
-		p.isAction = mayBeAction && s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
+		p.isAction = s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
 		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
@@ -65,7 +65,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 // isNested reports whether a line has a state or a message where the native format has them.
 func isNested(object gjson.Result) bool {
 	has := func(path string) bool { return object.Get(path).Exists() }
-	return has("before") || has("after") || has("message.term") && !has("currentTerm") // an event may nest its message too
+	return has("after") || (has("before") || has("message.term")) && !has("currentTerm") // an event may have those too
 }
 
 // flatKeys are those that the native format has only within an object.

@@ -179,7 +179,8 @@ func (d *decoder) followRecordedVote(was spec.ID) {
 func (d *decoder) testVoteHasCandidate(candidate *server) {
 	s := d.s
 	showsElections := d.c.WholeRun && d.c.Counted && d.c.isReadFromStart && !d.c.logsEarly
-	if showsElections && candidate != s && candidate.stood < s.term && !candidate.timedOut {
+	hasNotStood := candidate.stood < s.term && !candidate.timedOut || candidate.firstStood > s.term
+	if showsElections && candidate != s && hasNotStood {
 		d.raise(candidacy(candidate, s.term), fmt.Sprintf("%s votes for %s in term %d, in which no line shows it as a candidate",
 			d.c.NameOf(s.id), d.c.NameOf(candidate.id), s.term))
 	}

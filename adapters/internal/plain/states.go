@@ -249,7 +249,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.entered = c.CurrentTerm
 	}
 	if entersTerm {
-		s.role, s.vote, s.timedOut, s.formerTerm = spec.UnknownRole, spec.Nil, false, s.term
+		s.role, s.vote, s.timedOut = spec.UnknownRole, spec.Nil, false
 		d.excuseTerm(a)
 	}
 	if has(&c, spec.HasTerm) {
