@@ -25,8 +25,9 @@ func (d *decoder) takeBefore() {
 		return
 	}
 	c := d.valuesBefore()
-	mayChangeTerm := l.role <= spec.Follower || l.event.Step == names.Timeout // any other change of the term leaves a follower
-	if s.hasLeft(c) && mayChangeTerm {
+	mayChangeTerm := l.role <= spec.Follower || l.event.Step == names.Timeout || l.event.Receives // a handler may begin an election
+	isWithheld := s.told.awaited != 0 || s.unfinished.kind != noMidStep || s.nextTerm > s.term    // the machine lacks that last line
+	if s.hasLeft(c) && mayChangeTerm || isWithheld {
 		return
 	}
 	mayVoteWithin := l.recordedTerm() <= s.term // a line within it would have the new term
