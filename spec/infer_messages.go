@@ -163,6 +163,9 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
 			firstTerm = term
 			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
+			if leader := m.leaderOf(term); leader != Nil {
+				m.server(leader).led.noteInherited(term, a.lastBefore(term))
+			}
 		}
 	}
 	if omitsCopies || term-firstTerm > maxImpliedTerms {

@@ -23,7 +23,7 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	if m.lineHasFinding { // such a line proves nothing
 		return
 	}
-	sender.led.noteInherited(msg.Term, a.lastOfEarlierTerms())
+	sender.led.noteInherited(msg.Term, a.lastBefore(msg.Term))
 	// Tell Leader Completeness where the sender's own entries begin, and what it has committed.
 	mayBeBootstrapped := msg.Term <= m.Group.Profile.BootstrapTerm // the leader may have won with entries of its own term
 	if index := a.firstOfLeadersTerm(); index != 0 && index <= m.MaxCommit && !mayBeBootstrapped {
@@ -49,9 +49,9 @@ func (a *Action) firstOfLeadersTerm() uint64 {
 	return 0
 }
 
-// lastOfEarlierTerms returns the index of the last entry of an earlier term that a request names; 0 if it names none.
-func (a *Action) lastOfEarlierTerms() (index uint64) {
-	isEarlier := func(term uint64) bool { return term != 0 && term < a.Message.Term }
+// lastBefore returns the index of the last entry from before a leader's term that a request or a write names; 0 if it names none.
+func (a *Action) lastBefore(leadersTerm uint64) (index uint64) {
+	isEarlier := func(term uint64) bool { return term != 0 && term < leadersTerm }
 	if isEarlier(a.Message.LogTerm) {
 		index = a.Message.LogIndex
 	}

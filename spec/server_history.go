@@ -97,7 +97,7 @@ type leaderships struct {
 	latest  []leadership // oldest first; only with [Profile.SendsAfterStepDown]
 	ownCopy ownCopy      // from where its commits needed its own copy
 
-	// Its requests of inheritedIn have shown entries of earlier terms up to the index inherited.
+	// Its requests of inheritedIn, or the writes of its followers, have shown entries of earlier terms up to the index inherited.
 	inherited, inheritedIn uint64
 
 	unseenUpTo       uint64 // it may have led any term up to this one without a line that names the term
