@@ -22,7 +22,7 @@ func (d *decoder) dropLoggersOp() {
 	countsBatch := d.position(names.Index) == d.s.lastApply+l.countOfEntries() && (l.number[names.Count] > 1 || l.has(names.Entries))
 	repeatsAction := strings.EqualFold(strings.Trim(l.text(names.Command), `"`), l.title)
 	mayBeCommand := !hasRange && !countsBatch && !repeatsAction
-	hasOtherKeyInLog := (!l.has(names.Index) || l.has(names.FirstIndex)) && gjson.Get(l.text(names.Log), "0.command").Exists()
+	hasOtherKeyInLog := (!l.has(names.Index) || l.hasAny(names.FirstIndex, names.Count)) && gjson.Get(l.text(names.Log), "0.command").Exists()
 	switch {
 	case mayBeCommand && (!hasOtherKeyInLog || strings.Contains(l.text(names.Log), l.text(names.Command))):
 		return

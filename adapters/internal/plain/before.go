@@ -25,8 +25,8 @@ func (d *decoder) takeBefore() {
 		return
 	}
 	c := d.valuesBefore()
-	mayChangeTerm := l.role <= spec.Follower || l.event.Step == names.Timeout || l.event.Receives // a handler may begin an election
-	isWithheld := s.told.awaited != 0 || s.unfinished.kind != noMidStep || s.nextTerm > s.term    // the machine lacks that last line
+	mayChangeTerm := l.role != spec.Leader || l.event.Step == names.Timeout                    // a lone voter wins within that
+	isWithheld := s.told.awaited != 0 || s.unfinished.kind != noMidStep || s.nextTerm > s.term // the machine lacks that last line
 	if s.hasLeft(c) && mayChangeTerm || isWithheld {
 		return
 	}

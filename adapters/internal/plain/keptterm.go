@@ -55,13 +55,16 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 // observePreVote reads the whole state c on a line of a pre-vote or a handover. That line may follow the election that it has begun. Until
 // then its server may call itself a candidate, and a leader that hands over may log its Resign later.
 func (d *decoder) observePreVote(c spec.State) {
-	stepsDown := c.Role == spec.Follower && !d.l.event.IsMessage()
-	if c.CurrentTerm == d.s.term && !stepsDown {
+	switch {
+	case c.CurrentTerm > d.s.term && c.Role >= spec.Candidate && d.l.event.IsMessage():
+	case c.CurrentTerm != d.s.term: // a later one may be the term that it asks about
+		return
+	case c.Role < spec.Candidate && !d.l.event.IsMessage():
+		setRole(&c, spec.Follower)
+	default:
 		forget(&c, spec.HasRole)
 	}
-	if !d.s.hasLeft(c) {
-		d.step(spec.Observe, c)
-	}
+	d.step(spec.Observe, c)
 }
 
 // learnPreVotes notes that a server can stay in its term after a Timeout.
