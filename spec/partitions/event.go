@@ -59,6 +59,7 @@ type Event struct {
 	// Restarted says of Starts that this process has not had the partition before, and of Elected that Broker may have crashed since it was in sync.
 	Restarted bool
 
+	//lint:ignore U1000 package hidden reaches it through its promoted method
 	createdTopic
 }
 
