@@ -15,13 +15,13 @@ import (
 // A native action has its state under "after", and an event may have it there too. In a whole run, the messages among the first lines tell
 // the two apart. Elsewhere they stay native, since the reader of events would excuse values that "after" rules out.
 
-// isNestedEvent reports whether a line has a state under "after", and a message, a vote or a whole log in the names of events.
+// isNestedEvent reports whether a line has a state under "after", and a message or a vote in the names of events.
 func isNestedEvent(line gjson.Result) bool {
 	if !line.Get("after").IsObject() || line.Get("message.term").Exists() {
 		return false
 	}
 	hasTerm := func(object gjson.Result) bool { return names.CountKeys(object, "messageterm", "mterm") > 0 }
-	return hasTerm(line) || hasTerm(line.Get("message")) || line.Get("action").Str == "VoteAccepted" || line.Get("after.log").Exists()
+	return hasTerm(line) || hasTerm(line.Get("message")) || line.Get("action").Str == "VoteAccepted"
 }
 
 // nativePaths have the values that only the reader of native actions checks.
@@ -44,7 +44,7 @@ func areNestedEvents(head [][]byte, beginsFlat bool) bool {
 		if line.Get("message.term").Exists() || nativePath(line) != "" {
 			return false
 		}
-		hasEvent = hasEvent || isNestedEvent(line)
+		hasEvent = hasEvent || isNestedEvent(line) || line.Get("after.log").Exists() // no native action has a whole log
 		servers[line.Get("server").Raw] = true
 	}
 	delete(servers, "")

@@ -39,7 +39,7 @@ func (d *decoder) mayBeBatch(last uint64) bool {
 	commit := max(d.position(names.Commit), s.commit)
 	switch {
 	case l.has(names.Commit):
-	case l.hasAny(names.FirstIndex, names.Count, names.Entries): // it shows its batch, and a follower's commit needs no line
+	case l.hasAny(names.FirstIndex, names.Count, names.Entries), !l.has(names.Index): // it shows its batch, and a follower's commit needs no line
 		commit = max(commit, d.shared().committed)
 	default:
 		commit = max(commit, s.told.allowed)

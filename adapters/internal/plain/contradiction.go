@@ -10,14 +10,12 @@ import (
 // This file compares the answer and the state of a single line, before any reader has got it. So positions stay as they are written, and
 // where the numbering is open, the log gets the highest end that it may have.
 
-// contradictsAnswer reports whether a line says yes to a request, writes entries or wins, and its whole state lacks the effect of that.
+// contradictsAnswer reports whether a line says yes to a request, writes its entries or wins, and its whole state lacks the effect of that.
 func (l *line) contradictsAnswer() bool {
 	term := l.number[l.first(names.OwnTerm, names.Term)]
 	switch {
 	case l.event.Step == names.BecomeLeader:
 		return l.role != spec.Leader
-	case l.event.Step == names.ClientRequest: // the line may precede the write of that one entry
-		return l.number[names.Index] > l.highestEnd()+1
 	case l.event.Step == names.Append:
 		return l.role == spec.Follower && l.lacksOwnEntries()
 	case l.grantsVote() && !l.event.HasDirection() && l.has(names.Candidate): // VoteAccepted

@@ -52,16 +52,17 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	}
 }
 
-// observePreVote reads the whole state c on a line of a pre-vote or a handover. That line may follow the election that it has begun. Until
-// then its server may call itself a candidate, and a leader that hands over may log its Resign later.
+// observePreVote reads the whole state c on a line of a pre-vote or a handover. A later term may be the one that it asks about, unless
+// the server has voted in it, or a handler has begun its election.
 func (d *decoder) observePreVote(c spec.State) {
-	switch {
-	case c.CurrentTerm > d.s.term && c.Role >= spec.Candidate && d.l.event.IsMessage():
-	case c.CurrentTerm != d.s.term: // a later one may be the term that it asks about
+	s := d.s
+	hasNewVote := c.VotedFor != spec.Nil && c.VotedFor != s.vote
+	campaigns := c.Role >= spec.Candidate && d.l.event.IsMessage()
+	if c.CurrentTerm > s.term && !hasNewVote && !campaigns {
 		return
-	case c.Role < spec.Candidate && !d.l.event.IsMessage():
-		setRole(&c, spec.Follower)
-	default:
+	}
+	isNewLeader := c.Role == spec.Leader && s.led != s.term
+	if c.CurrentTerm == s.term && !isNewLeader { // it may call itself a candidate already, or log its Resign earlier or later
 		forget(&c, spec.HasRole)
 	}
 	d.step(spec.Observe, c)
