@@ -79,7 +79,7 @@ func (d *decoder) changesRole(c spec.State) {
 	if l.event.Step == names.UpdateTerm {
 		d.testNewTerm()
 	}
-	if l.event.Resigns { // only a leader does that
+	if isLate := s.takeLateResign(); l.event.Resigns && !isLate { // only a leader does that
 		setRole(&a.Before, spec.Leader)
 	}
 }

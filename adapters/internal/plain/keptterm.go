@@ -52,22 +52,6 @@ func (d *decoder) notePreVoteMessage(x exchange) {
 	}
 }
 
-// observePreVote reads the whole state c on a line of a pre-vote or a handover. A later term may be the one that it asks about, unless
-// the server has voted in it, or a handler has begun its election.
-func (d *decoder) observePreVote(c spec.State) {
-	s := d.s
-	hasNewVote := c.VotedFor != spec.Nil && c.VotedFor != s.vote
-	campaigns := c.Role >= spec.Candidate && d.l.event.IsMessage()
-	if c.CurrentTerm > s.term && !hasNewVote && !campaigns {
-		return
-	}
-	isNewLeader := c.Role == spec.Leader && s.led != s.term
-	if c.CurrentTerm == s.term && !isNewLeader { // it may call itself a candidate already, or log its Resign earlier or later
-		forget(&c, spec.HasRole)
-	}
-	d.step(spec.Observe, c)
-}
-
 // learnPreVotes notes that a server can stay in its term after a Timeout.
 func (d *decoder) learnPreVotes() {
 	d.c.hasPreVotes = true

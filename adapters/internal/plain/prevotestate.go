@@ -1,0 +1,31 @@
+package plain
+
+import "github.com/tracecheck/tracecheck/spec"
+
+// Neither a pre-vote nor a handover changes a variable, but a whole state counts beside any event. Programs differ in the term and the
+// role that they show on such a line.
+
+// observePreVote reads that state c.
+func (d *decoder) observePreVote(c spec.State) {
+	s := d.s
+	votesForOther := c.VotedFor != spec.Nil && c.VotedFor != s.vote && c.VotedFor != s.id
+	campaigns := c.Role >= spec.Candidate && d.l.event.IsMessage() // its handler has begun the election
+	switch {
+	case c.CurrentTerm > s.term && !votesForOther && !campaigns: // that may be the term which it asks about
+		return
+	case c.CurrentTerm != s.term, c.Role == spec.Leader && s.led != s.term:
+	case s.role == spec.Leader && c.Role < spec.Candidate:
+		setRole(&c, spec.Follower)
+		s.resignsLateIn = s.term
+	default: // it may call itself a candidate already, or have logged its Resign before this step
+		forget(&c, spec.HasRole)
+	}
+	d.step(spec.Observe, c)
+}
+
+// takeLateResign reports whether s has stepped down on such a line, and has logged no Resign for that.
+func (s *server) takeLateResign() bool {
+	isLate := s.resignsLateIn != 0 && s.resignsLateIn == s.term
+	s.resignsLateIn = 0
+	return isLate
+}
