@@ -79,9 +79,7 @@ func (d *decoder) changesRole(c spec.State) {
 	if l.event.Step == names.UpdateTerm {
 		d.testNewTerm()
 	}
-	if isLate := s.takeLateResign(); l.event.Resigns && !isLate { // only a leader does that
-		setRole(&a.Before, spec.Leader)
-	}
+	d.requireLeader(a)
 }
 
 // testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.

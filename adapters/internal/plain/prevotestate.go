@@ -16,16 +16,21 @@ func (d *decoder) observePreVote(c spec.State) {
 	case c.CurrentTerm != s.term, c.Role == spec.Leader && s.led != s.term:
 	case s.role == spec.Leader && c.Role < spec.Candidate:
 		setRole(&c, spec.Follower)
-		s.resignsLateIn = s.term
+		s.owesResign = true
+	case c.Role == spec.Follower:
 	default: // it may call itself a candidate already, or have logged its Resign before this step
 		forget(&c, spec.HasRole)
 	}
 	d.step(spec.Observe, c)
 }
 
-// takeLateResign reports whether s has stepped down on such a line, and has logged no Resign for that.
-func (s *server) takeLateResign() bool {
-	isLate := s.resignsLateIn != 0 && s.resignsLateIn == s.term
-	s.resignsLateIn = 0
-	return isLate
+// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on such a line may log that later.
+func (d *decoder) requireLeader(a *spec.Action) {
+	if !d.c.WholeRun || !d.l.event.Resigns {
+		return
+	}
+	if !d.s.owesResign {
+		setRole(&a.Before, spec.Leader)
+	}
+	d.s.owesResign = false
 }

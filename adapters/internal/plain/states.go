@@ -297,7 +297,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 		s.inherited, s.timedOut = d.shared().committed, false
 	case spec.Candidate:
 		conventions.Settle(&d.c.Recording, candidacy(s, s.term))
-		s.inPreVote, s.firstStood = false, cmp.Or(s.firstStood, s.term)
+		s.inPreVote, s.owesResign, s.firstStood = false, false, cmp.Or(s.firstStood, s.term)
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
 		if !d.showsOwnValues() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
