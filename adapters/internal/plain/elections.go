@@ -37,6 +37,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 	if s.vote == candidate {
 		return
 	}
+	s.owesResign = s.owesResign && s.led == s.term // a vote in a later term is too late for that
 	s.vote, s.voted = candidate, s.term
 	if candidate != s.id {
 		d.learn(conventions.Votes, true)

@@ -14,10 +14,9 @@ func (d *decoder) observePreVote(c spec.State) {
 	case c.CurrentTerm > s.term && !votesForOther && !campaigns: // that may be the term which it asks about
 		return
 	case c.CurrentTerm != s.term, c.Role == spec.Leader && s.led != s.term:
-	case s.role == spec.Leader && c.Role < spec.Candidate:
+	case c.Role < spec.Candidate: // a pre-candidate neither leads nor campaigns
 		setRole(&c, spec.Follower)
-		s.owesResign = true
-	case c.Role == spec.Follower:
+		s.owesResign = s.owesResign || s.role == spec.Leader
 	default: // it may call itself a candidate already, or have logged its Resign before this step
 		forget(&c, spec.HasRole)
 	}
