@@ -74,7 +74,9 @@ func (d *decoder) beginRecordedState() {
 		d.resumeTerm()
 	}
 	d.doubtMajority()
-	if was.hasLabel { // that line may have preceded an append
+	sendsEntries := l.role == spec.Leader && l.event.Step == names.AppendEntries && !l.event.Receives && !l.event.Response
+	if was.hasLabel || // that line may have preceded an append
+		sendsEntries && !d.keepsLog() { // the ClientRequest may follow its send
 		d.addLeadersLog()
 	}
 	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
