@@ -74,16 +74,22 @@ func newDecoder(groups *spec.Groups) *decoder {
 func (d *decoder) Member(server string) { d.clusters.member = " of " + server }
 
 // Decode implements [adapters.Decoder].
-func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
+func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome) {
 	o := format.Of(rec)
 	defer o.Release()
-	e, out := &o.Fields, verdict(o, rec.Data)
-	if out.Verdict == adapters.Checked {
-		a.Ref = rec.Ref
-		if d.named.key != "" {
-			d.clusters = d.named.of(rec.Data)
+	e := &o.Fields
+	switch {
+	case !isEvent(o):
+		out = notEvent(o, rec.Data)
+	case e.tag == tagApply:
+		d.begin(rec, a)
+		out = d.apply(e, a)
+	default:
+		d.begin(rec, a)
+		if e.clock != 0 {
+			a.Seq, a.Flags = e.clock, spec.ClockSeq
 		}
-		out = d.event(e, a)
+		out = d.step(e, a)
 	}
 	if out.Verdict == adapters.Ignored { // what is not understood counts as missing
 		d.numbers.pass(e.seq)
@@ -94,15 +100,12 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return out
 }
 
-// event fills a from an event.
-func (d *decoder) event(e *event, a *spec.Action) adapters.Outcome {
-	if e.tag == tagApply {
-		return d.apply(e, a)
+// begin gives an action its line, and chooses the clusters that this line names.
+func (d *decoder) begin(rec *ingest.Record, a *spec.Action) {
+	a.Ref = rec.Ref
+	if d.named.key != "" {
+		d.clusters = d.named.of(rec.Data)
 	}
-	if e.clock != 0 {
-		a.Seq, a.Flags = e.clock, spec.ClockSeq
-	}
-	return d.step(e, a)
 }
 
 // notObject classifies a line that is not a JSON object: blank, or other text.
@@ -133,9 +136,9 @@ func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
 		o := format.Parse(jsonline.View(line))
-		e, out := o.Fields, verdict(o, line)
+		e, ok := o.Fields, isEvent(o)
 		o.Release()
-		if out.Verdict != adapters.Checked {
+		if !ok {
 			continue
 		}
 		known := e.step != nil

@@ -87,8 +87,15 @@ const (
 	tagApply = "apply"
 )
 
-// verdict is Checked if a line is an event, or an application's apply line, whose fields could be read.
-func verdict(o *jsonline.Object[event], line []byte) adapters.Outcome {
+// isEvent reports whether a line is an event, or an application's apply line, whose fields could be read.
+func isEvent(o *jsonline.Object[event]) bool {
+	e := &o.Fields
+	isNamed := e.name != "" && e.nid != "" && e.nid != "0"
+	return o.Syntax == jsonline.Valid && !e.foreign && !e.wrong && isNamed
+}
+
+// notEvent classifies any other line.
+func notEvent(o *jsonline.Object[event], line []byte) adapters.Outcome {
 	switch e := &o.Fields; {
 	case o.Syntax == jsonline.NoObject:
 		return notObject(line)
@@ -98,10 +105,8 @@ func verdict(o *jsonline.Object[event], line []byte) adapters.Outcome {
 		return scan.Ignored(whyOther)
 	case e.wrong:
 		return scan.Damaged(whyValue)
-	case e.name == "" || e.nid == "" || e.nid == "0":
-		return scan.Unrecognised(whyIncomplete)
 	}
-	return adapters.Outcome{}
+	return scan.Unrecognised(whyIncomplete)
 }
 
 // outcome classifies a known event by the problems in its values.
