@@ -35,6 +35,11 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 		knownPart = cutAtIndex
 	}
 	m.logMessage(b, s, r, last)
+	if rule == LeaderEntryTerm && s.term.is(term) && index > l.End { // the term is right, so the step is at fault
+		b.Message = sprintf("the log of leader %s grew to %s in a step that appends nothing; it ended at %s", m.Name(s.id), last, m.logText(l))
+		b.Allowed = "a log that ends at " + m.logsText(&s.logs)
+		b.Help = "if it has appended that entry before this step, write the line of its ClientRequest first"
+	}
 	fields := []Field{FieldLastIndex, FieldLastTerm, FieldMessageIndex, FieldMessageLogTerm}
 	if rule == LeaderEntryTerm {
 		fields = []Field{FieldTerm, FieldLastIndex, FieldLastTerm}
