@@ -82,6 +82,17 @@ func (d *decoder) changesRole(c spec.State) {
 	d.requireLeader(a)
 }
 
+// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on the line of a pre-vote or a handover may log that later.
+func (d *decoder) requireLeader(a *spec.Action) {
+	if !d.c.WholeRun || !d.l.event.Resigns {
+		return
+	}
+	if !d.s.owesResign {
+		setRole(&a.Before, spec.Leader)
+	}
+	d.s.owesResign = false
+}
+
 // testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
 func (d *decoder) testNewTerm() {
 	s, sender := d.s, d.peer(names.From)

@@ -101,6 +101,8 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
 		d.queueRequest(c, index)
 	case d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}):
 		d.observeBefore(c, logEnd)
+	case d.isAction() && d.use.followsWrite() && has(c, spec.HasLastIndex) && c.LastIndex < index: // the machine would believe the index
+		d.awaitEntry(d.s, index, fmt.Sprintf("%s takes entry %d beside a log without it, and an earlier ClientRequest shows its entry", d.c.NameOf(d.s.id), index))
 	}
 }
 

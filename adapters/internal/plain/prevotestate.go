@@ -22,14 +22,3 @@ func (d *decoder) observePreVote(c spec.State) {
 	}
 	d.step(spec.Observe, c)
 }
-
-// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on such a line may log that later.
-func (d *decoder) requireLeader(a *spec.Action) {
-	if !d.c.WholeRun || !d.l.event.Resigns {
-		return
-	}
-	if !d.s.owesResign {
-		setRole(&a.Before, spec.Leader)
-	}
-	d.s.owesResign = false
-}

@@ -193,21 +193,6 @@ func candidacy(s *server, term uint64) string {
 	return fmt.Sprint("candidacy of ", s.id, " in term ", term)
 }
 
-// testOwnEntries doubts a leader whose log lacks an entry of its term that a follower has shown. Only the line of the append may still lack it.
-func (d *decoder) testOwnEntries() {
-	s := d.s
-	mayAppend := d.l.event.Step == names.ClientRequest || d.l.event.Step == names.Append
-	if !d.c.WholeRun || !d.c.Counted || mayAppend || !d.showsLogEnd() {
-		return
-	}
-	for _, follower := range d.c.servers {
-		if follower.endTerm == s.term && follower.end > s.end {
-			d.raise("entry ahead", fmt.Sprintf("%s leads term %d without entry %d of that term, which %s has shown",
-				d.c.NameOf(s.id), s.term, follower.end, d.c.NameOf(follower.id)))
-		}
-	}
-}
-
 // testFallingCommit doubts a commit index that falls, if its server logs no messages. The machine would assume a late request, as raft.tla
 // allows. Among states, only the header allows that. A follower's fall to 0 suggests a restart, and so does any if lines may be missing.
 func (d *decoder) testFallingCommit(was recordedState) {
