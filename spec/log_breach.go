@@ -16,7 +16,7 @@ func (m *Machine) reportWrongLog(s *server, index, term uint64, rule *Rule) (kno
 	if rule == nil {
 		canCompare := l.isFullyKnown() || l.End == Any && l.Base.hasKnownTerm() && term != 0
 		if s.leads() && canCompare && index <= l.Base.Index { // a leader has removed or replaced entries
-			m.noteLeaderCut(s, l.Base, index, term)
+			m.noteLeaderCut(s, m.heldBeyond(l, index), index, term)
 			return cutAtIndex
 		}
 		rule, r = m.logRule(s, l, index)
@@ -62,6 +62,16 @@ func (m *Machine) checkLastTermZero(s *server, index uint64, rule *Rule) {
 	b.Help = "after a snapshot, the last term of an empty log is the snapshot's; if the recorder does not know the term, leave the key out"
 	m.because(b, s.snapshot.by, "log "+m.TipText(s.snapshot.tip))
 	m.finish(b, sprintf("shows a log that ends at %d@0", m.written(index)), FieldLastIndex, FieldLastTerm, FieldMessageLogTerm)
+}
+
+// heldBeyond returns the last entry that l holds for certain, if that comes after an index. Otherwise it returns the last known one.
+func (m *Machine) heldBeyond(l *Log, index uint64) Tip {
+	if l.mayBeShorter() && index < l.shortestEnd() {
+		if held, isKnown := m.Lineage.At(l.Base, l.shortestEnd()); isKnown {
+			return held
+		}
+	}
+	return l.Base
 }
 
 // noteLeaderCut records the fact that a leader changed what was in its log. The invariant

@@ -49,6 +49,13 @@ func (m *Machine) reportEntryOfOtherTerm(b *Breach, s *server, e *Entry) {
 	m.finish(b, sprintf("appends an entry of term %d", e.Term), FieldTerm, FieldEntryTerm)
 }
 
+// allowQueue lets the log of s still end at the Index of a, since the entries of its requests may wait to be written.
+func (m *Machine) allowQueue(s *server, a *Action) {
+	if l, one := s.logs.one(); one && a.Index < l.End {
+		l.setShortestEnd(a.Index)
+	}
+}
+
 // claimWrites checks the entries that a line shows to be written to the log of s.
 func (m *Machine) claimWrites(s *server, a *Action) {
 	if len(a.Entries) == 0 {

@@ -49,7 +49,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 	case ofAction:
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
-		mayBeAction := p.paths[keyTerm] == "currentTerm" && object.Get("action").Exists()
+		mayBeAction := object.Get("action").Exists() && (p.paths[keyTerm] == "currentTerm" || object.Get("index").Exists())
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}

@@ -16,6 +16,7 @@ const (
 	ResetCommit        // a restart is inferred from a commit index that has fallen to 0
 	InitialState       // a change of role stands for the role in which a process starts
 	LastOfBatch        // the index of an Apply may be the last of several
+	Queued             // a leader's new entries may still wait, and the Index is where its log ends without them
 )
 
 func (o *Origin) origin() *Origin { return o }

@@ -93,23 +93,22 @@ func (d *decoder) excuseUnwritten(leader *server) {
 	}
 }
 
-// takeLogBeforeAppend reads the whole log on the line of a ClientRequest, whose state is c.
-func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) {
-	repeatsEarlyLog := d.use.showsBefore&spec.HasLastIndex != 0 && d.keepsLog()
-	switch d.readLog(c); {
-	case repeatsEarlyLog && c.LastIndex < d.s.end && index == d.s.end+1:
-		d.queueRequest(c, index)
-	case d.mayAppendAt(*c, index) && d.showsEarlyLog(*c, spec.Entry{Index: index}):
-		d.observeBefore(c, logEnd)
-	case d.isAction() && d.use.followsWrite() && has(c, spec.HasLastIndex) && c.LastIndex < index: // the machine would believe the index
-		d.awaitEntry(d.s, index, fmt.Sprintf("%s takes entry %d beside a log without it, and an earlier ClientRequest shows its entry", d.c.NameOf(d.s.id), index))
+// takeLogBeforeAppend reads the log on the line of a ClientRequest, whose state is c. It returns that state with the end of the log, unless
+// that cannot precede the step.
+func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.State) {
+	if d.readLog(c); !d.mayAppendAt(*c, index) || d.l.isAfterStep() {
+		return shown
 	}
+	if shown = *c; d.l.has(names.Log) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
+		d.observeBefore(c, logEnd)
+	}
+	return shown
 }
 
 // mayAppendAt reports whether the log in c may be from before an append at an index. One that has grown, and leaves a gap, has that entry misplaced.
 func (d *decoder) mayAppendAt(c spec.State, index uint64) bool {
 	mayEndBatch := !d.l.hasCommand()
-	return index <= c.LastIndex+1 || c.LastIndex <= d.s.end || mayEndBatch || !d.c.WholeRun
+	return index <= max(c.LastIndex, d.s.queue.last.Index)+1 || c.LastIndex <= d.s.end || mayEndBatch || !d.c.WholeRun
 }
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
@@ -117,12 +116,18 @@ func (d *decoder) takeLogOfRequest(c *spec.State) {
 	if d.readLog(c); !has(c, spec.HasLastIndex) || d.l.isAfterStep() {
 		return
 	}
-	if c.LastIndex == d.s.end {
+	if c.LastIndex == d.s.end || d.endsWithNoOp(*c) {
 		d.use.showsBefore |= spec.HasLastIndex
 	}
 	if d.use.showsBefore&spec.HasLastIndex != 0 && d.s.leads(c.CurrentTerm) {
 		d.observeBefore(c, logEnd)
 	}
+}
+
+// endsWithNoOp reports whether the list beside the ClientRequest of a command ends with a no-op, which needs no line.
+func (d *decoder) endsWithNoOp(c spec.State) bool {
+	last, isListed := d.s.entryAt(c.LastIndex)
+	return isListed && last.Kind == spec.NoOp && d.entryOn(d.l, &d.contents.logForm).Kind == spec.Command
 }
 
 // lastAccepted returns the last entry that the line acknowledges.
@@ -154,7 +159,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore && d.c.earlyHandler == "": // handlers show their effects
 		return false
 	case isUnchanged && c.LastTerm == 0 && mayDropOwnEntries && last.Term < d.messageTerm(): // no line shows the conflict, so the next step decides
-	case d.misses(c, last) && (isUnchanged || endsAtLastWrite || mayHaveNoOp || mayLackLines || hidesStateBefore):
+	case d.misses(c, last) && (isUnchanged || s.queue.last.Index != 0 && d.l.event.Step == names.ClientRequest || endsAtLastWrite || mayHaveNoOp || mayLackLines || hidesStateBefore):
 		d.noteEarlyValues(c, spec.HasLastIndex)
 	case d.c.WholeRun && s.led == 0 && c.LastIndex > max(last.Index, s.end, s.longest): // no earlier request has brought so much
 		return false

@@ -13,7 +13,7 @@ import (
 // told is what the lines of its requests have told a follower.
 type told struct {
 	commit  uint64 // the highest leaderCommit
-	allowed uint64 // likewise, as far as its request has reached
+	allowed uint64 // likewise, as far as its request has reached, or what it has committed as leader
 	awaited uint64 // the index that it has committed before such a line
 }
 

@@ -2,51 +2,74 @@ package plain
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A leader may log each ClientRequest of a batch before it writes them, and may send an entry before it logs that. One that loses its
+// A leader may log a ClientRequest while its entry still waits in a queue, and may send an entry before it logs that. One that loses its
 // entries, or a follower that invents one, writes the same lines. So a later log of that leader must show them.
 
-// queueRequest takes the log out of the state c of such a request, since it lacks the entry before this index.
-func (d *decoder) queueRequest(c *spec.State, index uint64) {
-	d.l.setText(names.Log, "")
-	d.excuse(c, logEnd)
-	d.awaitEntry(d.s, index-1, fmt.Sprintf("%s takes entry %d beside a log that lacks the one before it, and no later line shows that", d.c.NameOf(d.s.id), index))
+// queue has the requests of a leader that no log has shown yet.
+type queue struct {
+	last    spec.Entry // of the last one
+	written uint64     // where the log on its line ends
 }
 
-// skipPartOfBatch takes the log out of a leader's line, if that has written only the first entries of such a batch. Those still reach the machine.
-func (d *decoder) skipPartOfBatch() {
-	l, s := d.l, d.s
-	if s.queued.Index == 0 || !d.listsLog() || l.role != spec.Leader || !s.leads(d.termOnLine()) {
-		return
+// queueRequest lets the entries of the last step wait. That is a ClientRequest whose log ends before them, at written.
+func (d *decoder) queueRequest(a *spec.Action, written uint64) {
+	s := d.s
+	hidden.SetBasis(a, hidden.Queued)
+	a.Index, s.queue = written, queue{spec.Entry{Index: s.end, Term: s.term}, written}
+	if d.use.followsWrite() {
+		d.awaitEntry(s, s.end, fmt.Sprintf("%s takes entry %d beside a log without it, and an earlier ClientRequest shows its entry", d.c.NameOf(s.id), s.end))
 	}
-	end := d.endOnLine()
-	hasOnlyGrown := strings.HasPrefix(l.text(names.Log), strings.TrimSuffix(s.logText, "]"))
-	hasBegun := s.writesBatch || !d.keepsLog()
-	if end >= s.end || !hasOnlyGrown || !hasBegun || d.usesEntryAfter(end) {
-		return
-	}
-	c := inTerm(s.term)
-	d.readLog(&c)
-	c.LastIndex, c.LastTerm = s.end, s.endTerm
-	d.record(spec.Observe, c)
-	l.setText(names.Log, "")
-	d.awaitEntry(s, s.end, fmt.Sprintf("%s has taken entry %d, and no later log of that leader shows it", d.c.NameOf(s.id), s.end))
-	s.writesBatch = true
 }
 
-// usesEntryAfter reports whether a leader sends or commits an entry after an index on the current line, or has committed one.
-func (d *decoder) usesEntryAfter(index uint64) bool {
-	var sent spec.Message
-	if d.l.event.IsMessage() {
-		sent, _ = d.request(spec.AppendEntriesRequest, d.s.id, d.s.id)
+// writeQueue adds that the waiting entries may be written by now. They must be if the current line is a request that takes the index of one,
+// or if it hides the log with which its server steps down, and no line has lacked them.
+func (d *decoder) writeQueue() {
+	l, s, last := d.l, d.s, d.s.queue.last
+	if last.Index == 0 {
+		return
 	}
-	return max(sent.LogIndex+sent.Entries, d.position(names.Commit), d.shared().committed) > index
+	stepsDown := d.termOnLine() > last.Term || l.event.Step.Topic() == names.OfRole
+	reusesIndex := !stepsDown && l.event.Step == names.ClientRequest && l.has(names.Index) && d.position(names.Index) <= last.Index
+	written := spec.State{Has: logEnd, LastIndex: last.Index, LastTerm: last.Term}
+	switch {
+	case reusesIndex && d.endOnLine() < last.Index, stepsDown && s.end == last.Index && !d.showsLogEnd():
+		d.add(spec.Observe).After, s.queue = written, queue{}
+	case reusesIndex && s.queued.Index != 0: // its entry would settle that doubt
+		d.loseRequest(last)
+	case s.end < last.Index:
+		a := d.add(spec.Observe)
+		hidden.SetBasis(a, hidden.Queued)
+		a.After, a.Index, s.end, s.endTerm = written, s.end, last.Index, last.Term
+	}
+}
+
+// followQueue takes a later state c of that server, which shows the end of its log.
+func (d *decoder) followQueue(c *spec.State) {
+	s, q, step := d.s, d.s.queue, d.l.event.Step
+	mayRemoveEntries := step == names.Truncate || step == names.Persist || step.Topic() == names.OfProcess
+	switch {
+	case q.last.Index == 0:
+	case !lacks(*c, q.last), mayRemoveEntries && !s.leads(q.last.Term), step.Topic() == names.OfProcess:
+		s.queue = queue{}
+	case s.leads(q.last.Term):
+		d.awaitEntry(s, q.last.Index, fmt.Sprintf("%s has taken entry %d, and no later log of that leader shows it", d.c.NameOf(s.id), q.last.Index))
+	default:
+		if s.queue = (queue{}); c.LastIndex == q.written && c.LastTerm <= q.last.Term && d.isAction() { // otherwise a later leader has replaced it
+			d.loseRequest(q.last)
+		}
+	}
+}
+
+// loseRequest doubts a ClientRequest whose entry can no longer be written.
+func (d *decoder) loseRequest(e spec.Entry) {
+	d.raise("lost request", fmt.Sprintf("%s has taken entry %d in term %d, and goes on without it", d.c.NameOf(d.s.id), e.Index, e.Term))
 }
 
 // testLeadersEntries doubts a whole state whose log is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.
@@ -82,9 +105,12 @@ func (d *decoder) testOwnEntries() {
 // awaitEntry prevents a pass until the log of a leader shows the entry of its term at an index.
 func (d *decoder) awaitEntry(leader *server, index uint64, why string) {
 	if leader.queued.Term != leader.term {
-		leader.queued, leader.writesBatch = spec.Entry{Term: leader.term}, false
+		leader.queued = spec.Entry{Term: leader.term}
 	}
-	leader.queued.Index = max(leader.queued.Index, index)
+	if index > leader.queued.Index { // a later log may show the earlier entries
+		conventions.Settle(&d.c.Recording, d.awaitedEntries(leader))
+		leader.queued.Index = index
+	}
 	d.raise(d.awaitedEntries(leader), why)
 }
 
@@ -95,8 +121,10 @@ func (d *decoder) awaitedEntries(leader *server) string {
 
 // confirmQueued takes a later state c of that server, which shows the end of its log.
 func (d *decoder) confirmQueued(c *spec.State) {
-	if s := d.s; s.queued.Index != 0 && !lacks(*c, s.queued) {
+	s := d.s
+	mayBeReplaced := c.LastTerm > s.queued.Term && !d.listsLog()
+	if s.queued.Index != 0 && !d.misses(*c, s.queued) && !mayBeReplaced {
 		conventions.Settle(&d.c.Recording, d.awaitedEntries(s))
-		s.queued, s.writesBatch = spec.Entry{}, false
+		s.queued = spec.Entry{}
 	}
 }

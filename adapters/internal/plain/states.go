@@ -268,7 +268,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.commit, s.commitTerm, s.countsNext = c.CommitIndex, 0, false
 		d.shared().committed = max(d.shared().committed, s.commit)
 		if s.role == spec.Leader {
-			s.commitTerm = s.term
+			s.commitTerm, s.told.allowed = s.term, max(s.told.allowed, s.commit)
 		}
 	}
 	d.rememberEnd(c)
@@ -282,6 +282,7 @@ func (d *decoder) rememberEnd(c spec.State) {
 		d.testForwarded(c)
 		d.confirmEarlyAppend(&c)
 		d.confirmQueued(&c)
+		d.followQueue(&c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
 	}
 	d.testUnwritten(c)
@@ -351,6 +352,11 @@ func (d *decoder) observeState(c spec.State) {
 	if !l.has(names.Log) && !has(&c, spec.HasLastIndex) {
 		d.suppose(conventions.FollowerLogs, false)
 	}
+	d.observeVote(c)
+}
+
+// observeVote adds the state c, and stores its vote if that is new.
+func (d *decoder) observeVote(c spec.State) {
 	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))
 	d.step(spec.Observe, c)
 	if isNewVote {

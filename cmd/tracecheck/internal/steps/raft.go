@@ -51,7 +51,9 @@ type raftStep struct {
 // shows returns the variables that the line shows.
 func (l *raftLine) shows() (fields spec.StateFields) {
 	for i := range l.actions {
-		fields |= l.actions[i].Before.Has | l.actions[i].After.Has
+		if a := &l.actions[i]; a.Kind != spec.Observe || hidden.BasisOf(a) != hidden.Queued { // that log is only possible
+			fields |= a.Before.Has | a.After.Has
+		}
 	}
 	return fields
 }
@@ -139,7 +141,7 @@ func (l *raftLine) subject(a *spec.Action, g *spec.Group) string {
 		return fieldsOf(&call)
 	case last >= 0 && a.After.Has&spec.HasLastIndex == 0 && a.Entries[last].Index != 0:
 		return "entry " + position(g, a.Entries[last].Index, a.Entries[last].Term)
-	case a.Index != 0 && a.Kind != spec.AdvanceCommitIndex:
+	case a.Index != 0 && a.Kind != spec.AdvanceCommitIndex && hidden.BasisOf(a) != hidden.Queued:
 		return "entry " + position(g, a.Index, a.Term)
 	}
 	return when(a.Note.Kind == spec.HearsLater, "hears of a later term")
