@@ -98,9 +98,12 @@ func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
 		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
 	}
-	if g := r.group; l.isEvent && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
-		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref),
-			Why: "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"})
+	if g := r.group; (l.isEvent || l.hasEntry) && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
+		why := "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"
+		if l.hasEntry {
+			why = "this line applies an entry beyond its commit index"
+		}
+		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref), Why: why})
 	}
 }
 

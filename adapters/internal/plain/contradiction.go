@@ -10,12 +10,14 @@ import (
 // This file compares the answer and the state of a single line, before any reader has got it. So positions stay as they are written, and
 // where the numbering is open, the log gets the highest end that it may have.
 
-// contradictsAnswer reports whether a line says yes to a request, writes its entries or wins, and its whole state lacks the effect of that.
+// contradictsAnswer reports whether a line says yes to a request, writes its entries, wins or applies an entry, and its whole state lacks the effect of that.
 func (l *line) contradictsAnswer() bool {
 	term := l.number[l.first(names.OwnTerm, names.Term)]
 	switch {
 	case l.event.Step == names.BecomeLeader:
 		return l.role != spec.Leader
+	case l.event.Step == names.Apply:
+		return l.namesAction() && l.has(names.Commit) && !l.negative[names.Commit] && l.number[names.Index] > l.number[names.Commit]
 	case l.event.Step == names.Append:
 		return l.role == spec.Follower && l.lacksOwnEntries()
 	case l.grantsVote() && !l.event.HasDirection() && l.has(names.Candidate): // VoteAccepted

@@ -36,13 +36,14 @@ func (d *decoder) writeQueue() {
 		return
 	}
 	stepsDown := d.termOnLine() > last.Term || l.event.Step.Topic() == names.OfRole
-	reusesIndex := !stepsDown && l.event.Step == names.ClientRequest && l.has(names.Index) && d.position(names.Index) <= last.Index
+	reusesIndex := !stepsDown && l.event.Step == names.ClientRequest && d.position(names.Index) > 0 && d.position(names.Index) <= last.Index
 	written := spec.State{Has: logEnd, LastIndex: last.Index, LastTerm: last.Term}
 	switch {
+	case reusesIndex && s.queued.Index != 0: // a line has lacked the entry, so this is no second line of its request
+		d.add(spec.Observe).After, s.queue = written, queue{}
+		d.add(spec.Observe).After = spec.State{Has: spec.HasLastIndex, LastIndex: d.position(names.Index) - 1}
 	case reusesIndex && d.endOnLine() < last.Index, stepsDown && s.end == last.Index && !d.showsLogEnd():
 		d.add(spec.Observe).After, s.queue = written, queue{}
-	case reusesIndex && s.queued.Index != 0: // its entry would settle that doubt
-		d.loseRequest(last)
 	case s.end < last.Index:
 		a := d.add(spec.Observe)
 		hidden.SetBasis(a, hidden.Queued)
@@ -62,14 +63,9 @@ func (d *decoder) followQueue(c *spec.State) {
 		d.awaitEntry(s, q.last.Index, fmt.Sprintf("%s has taken entry %d, and no later log of that leader shows it", d.c.NameOf(s.id), q.last.Index))
 	default:
 		if s.queue = (queue{}); c.LastIndex == q.written && c.LastTerm <= q.last.Term && d.isAction() { // otherwise a later leader has replaced it
-			d.loseRequest(q.last)
+			d.raise("lost request", fmt.Sprintf("%s has taken entry %d in term %d, and steps down without it", d.c.NameOf(s.id), q.last.Index, q.last.Term))
 		}
 	}
-}
-
-// loseRequest doubts a ClientRequest whose entry can no longer be written.
-func (d *decoder) loseRequest(e spec.Entry) {
-	d.raise("lost request", fmt.Sprintf("%s has taken entry %d in term %d, and goes on without it", d.c.NameOf(d.s.id), e.Index, e.Term))
 }
 
 // testLeadersEntries doubts a whole state whose log is ahead of its leader's, as the rules do among states. The machine would assume an append without a line.

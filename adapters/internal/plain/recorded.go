@@ -121,6 +121,9 @@ func (d *decoder) followRecordedState() {
 	if !d.isRecorded() {
 		s.recorded.isOutdated = true
 		d.followWrite()
+		if s.queue.last.Index != 0 && s.leads(s.term) {
+			d.testOwnEntries()
+		}
 		return
 	}
 	conventions.NoteWholeState(&d.c.Recording)
