@@ -18,6 +18,8 @@ type enteredHandler struct {
 	mayHideVote  bool // its state has nothing new
 }
 
+const termOrVote = spec.HasTerm | spec.HasVote
+
 // shownState tells two states apart without parsing their logs.
 type shownState struct {
 	spec.State
@@ -46,13 +48,17 @@ func (d *decoder) followHandler() (isWithin bool) {
 	switch {
 	case l.event.Receives && !l.event.Response && (isVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat):
 		c, hides := d.shownState(), !l.showsMessage()
+		if isFirst := h.state.Has == 0; isFirst && hides && isVote && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id { // no other step can have cast it
+			d.use.showsAfter |= spec.HasVote
+			d.c.showsAfter |= spec.HasVote
+		}
 		s.handler = enteredHandler{true, c, hides, isVote && hides && c.CurrentTerm == s.term && c.VotedFor == s.vote}
-	case !h.isSet, !l.stepsDown(), l.event.Resigns, d.shownState() != h.state:
+	case !h.isSet, !l.stepsDown(), l.event.Resigns, d.c.showsAfter&termOrVote != 0, d.shownState() != h.state:
 	case h.state.CurrentTerm < s.term:
-		return d.c.showsAfter&(spec.HasTerm|spec.HasVote) == 0
+		return true
 	case h.mayHideVote && h.state.Role <= spec.Follower && s.role <= spec.Follower && d.isElectionAhead():
 		d.c.logsOnEntry = true
-		d.doubtEffect()
+		d.doubtEffect(h.state.State)
 	}
 	return false
 }
@@ -81,25 +87,32 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 	h, c := &d.s.handler, &d.s.handler.state
 	switch {
 	case !h.isSet, !h.hidesRequest, x.result == spec.Fails:
+	case d.use.showsAfter&termOrVote != 0, c.LastTerm > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
 	case x.result == spec.Unknown, x.peer == nil:
 		if d.c.logsOnEntry || d.c.logsEarly {
-			d.doubtEffect()
+			d.doubtEffect(c.State)
 		}
 	case x.request == spec.RequestVoteRequest && c.VotedFor == x.peer.id && !d.c.logsOnEntry: // it shows its effect
 	case c.CurrentTerm < x.peer.latestElection():
 		isBeforeFirst := c.CurrentTerm < cmp.Or(x.peer.firstStood, x.peer.latestElection())
 		lacksVote := x.request == spec.RequestVoteRequest && has(&c.State, spec.HasVote) && c.VotedFor != x.peer.id
-		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&(spec.HasTerm|spec.HasVote) == 0; !d.c.logsOnEntry {
-			return
+		d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0
+		if d.c.logsOnEntry || isBeforeFirst { // beside actions that follow their steps, it is neither placed nor accused
+			d.doubtEffect(c.State)
 		}
-		if d.doubtEffect(); isBeforeFirst || lacksVote {
+		if d.c.logsOnEntry && (isBeforeFirst || lacksVote) {
 			d.l.setNumber(names.MessageTerm, x.peer.latestElection())
 		}
 	}
 }
 
-// doubtEffect guesses that the handlers have done no more than the lines show.
-func (d *decoder) doubtEffect() {
+// doubtEffect guesses that the handlers have done no more than the lines show. The vote in the state c of this line needs no guess.
+func (d *decoder) doubtEffect(c spec.State) {
+	isNew := c.CurrentTerm > d.s.term || c.CurrentTerm == d.s.term && c.VotedFor != d.s.vote
+	if has(&c, spec.HasVote) && isNew && c.VotedFor != d.s.id {
+		c.Has &= termOrVote | spec.HasRole
+		d.observeVote(c)
+	}
 	g := d.eventAsRead()
 	g.Text = "each vote and each copy is shown in time, although the handlers log before their steps"
 	d.guess(g)
