@@ -72,6 +72,7 @@ func TestTheDumpsOfANodeAreItsDisk(t *testing.T) {
 		"a snapshot without it":         {a + b + c + without(` payload: .*`, snapshot), replay.Conforms, "snapshots"},
 		"only the heads of batches":     {without(`(?m)^\|.*\n`, a+b+c+snapshot), replay.Conforms, replay.TopicElections},
 		"no record before the snapshot": {a + b + without(`\| offset: 315 .*\n`, c) + snapshot, replay.Conforms, "snapshots"},
+		"no headings":                   {without(`(?m)^(Log starting|Snapshot end) offset.*\n`, a+b+c+snapshot), replay.Conforms, "disk"},
 		"only records":                  {without(`baseOffset.*\n`, a+b+c), replay.Inconclusive, "disk"},
 		"those, and a missing segment":  {without(`baseOffset.*\n`, a+c), replay.DamagedInput, "disk"},
 		"a missing segment":             {a + c, replay.DamagedInput, "disk"},
@@ -94,6 +95,22 @@ func TestAHostKeepsItsOlderSegments(t *testing.T) {
 		assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(order...)}), name)
 	}
 	assert.Equal(t, replay.Conforms, pipedDumps(c, a, b, c).Summary.Verdict)
+}
+
+func TestAFaultOfOneLogNeedsNoCommonID(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	faulty := regexp.MustCompile(`"leader":\d+`).ReplaceAllString(all[0], `"leader":77`)
+	stranger := all[0][:strings.Index(all[0], "baseOffset")]
+	assert.Equal(t, replay.Conforms, pipedDumps(all[0], stranger).Summary.Verdict)
+	assert.Equal(t, replay.Violation, pipedDumps(faulty, stranger).Summary.Verdict)
+	assert.Equal(t, replay.Inconclusive, pipedDumps(append(all, stranger)...).Summary.Verdict, "the snapshot may be the stranger's")
+}
+
+func TestAnIndexAtTheEndIsNoHost(t *testing.T) {
+	all := dumpedSections(t, "scram")
+	index := strings.Replace(all[0][:strings.Index(all[0], "\n")], ".log", ".index", 1) + "\noffset: 0 position: 0\n"
+	assert.Equal(t, replay.Conforms, pipedDumps(all[2], all[1], all[0], index).Summary.Verdict)
+	assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(all[3], all[2], all[1], all[0], index)}))
 }
 
 // TestHostsWithoutCommonOffsets: in one pipe, they print the same text as one node that lacks a segment.

@@ -34,6 +34,7 @@ type Section struct {
 	from, to    uint64 // how many lines of In come before it, and before the next
 	start, end  uint64 // the offsets of a segment; both are the end offset of a snapshot
 	epoch       uint64 // of the last record; 0 if no batch is shown
+	named       uint64 // the offset in the name of the file
 	hasOffsets  bool
 	hasNoOps    bool            // in a batch of its own, since a filter of batches leaves the others
 	inLongBatch bool            // the last batch has several records
@@ -64,6 +65,7 @@ func Scan(in ingest.File) []*Section {
 		}
 		if isName {
 			s.Kind, s.Dir = KindOf(string(path), s.Dir)
+			s.named, _ = strconv.ParseUint(string(offsetInName.Find([]byte(filepath.Base(string(path))))), 10, 63)
 		} else {
 			s.see(rec.Data)
 		}
@@ -71,8 +73,13 @@ func Scan(in ingest.File) []*Section {
 	if src.Err() != nil || !all[0].hasOffsets {
 		return nil
 	}
+	if last := len(all) - 1; !s.hasOffsets { // no file follows these lines, which may be those of an index
+		all[last-1].to, all = s.to, all[:last]
+	}
 	return all
 }
+
+var offsetInName = regexp.MustCompile(`^\d+`)
 
 // KindOf returns what a dumped file is, and the directory of the metadata log. before is that directory so far.
 func KindOf(path, before string) (kind Kind, dir string) {
@@ -105,6 +112,9 @@ func (s *Section) see(line []byte) {
 	base, isBatch := BaseOffset(line)
 	if !s.hasOffsets && (isBatch || heading.Match(line)) {
 		s.start = max(base, numberAfter(line, " offset: "))
+		if isBatch && s.Kind == Snapshot { // its heading is filtered out, and its batches count from 0
+			s.start = s.named
+		}
 		s.end, s.epoch, s.hasOffsets = s.start, numberAfter(line, " epoch: "), true
 	}
 	if isBatch && s.Kind == Segment {

@@ -16,6 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 	"github.com/tracecheck/tracecheck/story"
 )
 
@@ -31,6 +32,9 @@ func (d *Driver) basis() assume.Basis {
 	}
 	if d.Report.Lines.Damaged > 0 && d.hasFinding(adapters.RecordsMissing) {
 		list = append(list, assume.Assumption{Kind: assume.NothingLost, Text: "no line that could not be read explains it"})
+	}
+	if d.replayAloneFails() { // the guess that all dumps are from one cluster cannot cause that
+		list = slices.DeleteFunc(list, func(a assume.Assumption) bool { return a.Kind == assume.OneCluster && a.IsAboutAll() })
 	}
 	if t.unnamedDisks && slices.ContainsFunc(d.Report.Findings, differsFromTheStart) {
 		list = append(list, oneClusterOfDisks)
@@ -52,6 +56,14 @@ func (d *Driver) namedBasis() assume.Basis {
 
 func (d *Driver) hasFinding(rule *spec.Rule) bool {
 	return slices.ContainsFunc(d.Report.Findings, func(f *report.Finding) bool { return f.Rule == rule })
+}
+
+// replayAloneFails reports whether there are findings, and each is about the records of one metadata log.
+func (d *Driver) replayAloneFails() bool {
+	mayCompareLogs := func(f *report.Finding) bool {
+		return !slices.Contains(metadata.Rules, f.Rule) || f.Rule.Needs&spec.ShowsSnapshots != 0 // the snapshot may be another host's
+	}
+	return len(d.Report.Findings) > 0 && !slices.ContainsFunc(d.Report.Findings, mayCompareLogs)
 }
 
 // restsOn names the guesses under a breach, so that it is not folded into one with other guesses.
