@@ -337,3 +337,16 @@ func TestJournalsAcrossNewYear(t *testing.T) {
 		}
 	}
 }
+
+// TestJournalsOfSevenMonths reads real runs of etcd and Vault, whose times are stretched. Only etcd's lines have years, and not its first.
+// The third server of Vault begins in August.
+func TestJournalsOfSevenMonths(t *testing.T) {
+	for _, name := range []string{"dated", "yearless"} {
+		reports := reportsOn(t, unpackedFiles(t, "testdata/seven-months/"+name+"/*"), nil)
+		assert.Equal(t, []string{"conforms", "works"}, gistOf(reports), name)
+		require.NotEmpty(t, incidentsIn(reports))
+		for _, i := range incidentsIn(reports) {
+			assert.Equal(t, time.August, time.Unix(0, i.From.Time).UTC().Month(), name)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package story_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -102,6 +103,19 @@ func TestAGroupWithoutQuorum(t *testing.T) {
 	require.Equal(t, health.Unknown, healthAfter(t, pods, line(0, 4, leads), line(0, 5, stalls)))
 	require.Equal(t, health.Works, healthAfter(t, pods, line(1, 4, leads), line(0, 5, stalls)))
 	require.Equal(t, health.Works, healthAfter(t, pods, line(0, 5, stalls), line(0, 9, leads)))
+	require.Equal(t, health.Unknown, healthAfter(t, pods, line(1, 4, leads), line(0, 45, stalls)), "long after the election")
+	until := func(minute string, lines ...string) health.Word {
+		var files []file
+		for server := range 3 {
+			own := slices.DeleteFunc(slices.Concat(pods.lines, lines), func(l string) bool { return !strings.HasPrefix(l, line(server, 0, "")[:12]) })
+			last := strings.Replace(line(server, 0, "[INF] Reloaded server configuration"), "09:20", minute, 1)
+			files = append(files, file{fmt.Sprint("nats-", server, ".log"), append(own, last)})
+		}
+		return reportsOn(t, files)[0].Health.Word()
+	}
+	require.Equal(t, health.Works, until("09:22", line(1, 4, leads), line(0, 45, stalls)), "it has stopped")
+	require.Equal(t, health.Unknown, until("09:22", line(0, 4, leads), line(0, 5, stalls)))
+	require.Equal(t, health.Works, until("09:40", line(0, 4, leads), line(0, 5, stalls)), "a stalled group would have said so again")
 	for second := 10; second < 60; second += 4 {
 		pods.lines = append(pods.lines, line(second%3, second, stalls))
 	}

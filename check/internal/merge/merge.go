@@ -34,7 +34,7 @@ type Merge struct {
 	refs      *refs
 	elections elections // see [span]
 	skims     bool      // quiet lines are skipped
-	date      int64     // for the logs that show no year: the latest [roster.Server.Date]
+	middle    int64     // for the logs that show no year: the latest middle of a log; see [roster.Server.UntilMiddle]
 
 	emptyStart emptyStart
 	losses     losses
@@ -77,14 +77,14 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
 	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock, wiped: s.LosesData()}
-	m.previous = s.Date()
+	m.previous, m.untilMiddle = s.Date(), s.UntilMiddle()
 	m.ordinary = decode.TraitsOf(s.Adapter()).Ordinary
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m
 	for _, successor := range s.Successors() {
 		c.byServer[successor] = cmp.Or(c.byServer[successor], m)
 	}
-	c.date = max(c.date, s.Date())
+	c.middle = max(c.middle, m.previous+m.untilMiddle)
 	return m
 }
 

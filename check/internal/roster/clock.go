@@ -203,14 +203,14 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 
 // eventsOf returns some events of each server by their keys.
 func eventsOf(servers []*Server, some func(*events) []event) (byServer []map[eventKey][]event) {
-	var date int64
+	var middle int64
 	for _, s := range servers {
-		date = max(date, s.Date())
+		middle = max(middle, s.Date()+s.UntilMiddle())
 	}
 	d := newDirectory(servers)
 	for i, s := range servers {
 		list := map[eventKey][]event{}
-		previous := decode.InYearNear(ingest.Stamp{Time: s.Date()}, date).Time
+		previous := decode.InYearNear(ingest.Stamp{Time: s.Date()}, middle-s.UntilMiddle()).Time
 		for _, e := range some(&s.sum.events) {
 			if e.what.kind.isOfOneServer() { // servers call each other by different names
 				owners := d.owners[e.what.server]

@@ -91,6 +91,9 @@ const (
 	// Patience is how long a live watch holds back an incident whose kind may still change.
 	Patience = 30 * Second
 
+	// Stalling is how long a server of NATS may take to repeat that a group has no quorum. It does so every 20 s.
+	Stalling = Minute
+
 	// StormPause is the longest time between two elections of a storm.
 	StormPause = Minute
 

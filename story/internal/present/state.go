@@ -270,7 +270,7 @@ func (c *Cluster) leadersOfGroups(now *State) {
 	mayHaveNoMajority := c.majority(now.isAway) || slices.ContainsFunc(c.Standings(Seeking), c.isLastToWrite)
 	for _, l := range c.leads {
 		g := c.stateOf(l)
-		isStalled := isAfter(l.leader.NoQuorum[l.Group], l.Elected)
+		isStalled := isAfter(l.leader.stallOf(l.Group), l.Elected)
 		if mayHaveNoMajority || isStalled || now.isAway(l.leader) || !c.isWitnessed(l) {
 			g.Leader, g.Term = "", 0
 		}
