@@ -149,6 +149,7 @@ func (d *decoder) beginElectionOfPeer(term uint64) {
 	case l.pre, peer == d.s, refuses && mayBeOld:
 	case e.MaySendRequest(), key == names.Peer && e.IsMessage() && !e.Receives && l.result == spec.Unknown: // the peer may be the receiver
 	case refuses && l.has(names.OwnTerm) && l.number[names.OwnTerm] < sentIn: // nobody enters the term of a pre-vote
+	case d.hidesTermOfRequest() && peer.hasAnnounced(sentIn+1): // the request may be of that election
 	case e.IsMessage() && isAsker:
 		d.proveCampaign(peer, sentIn)
 	case peer.hasAnnounced(sentIn):

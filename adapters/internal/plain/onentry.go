@@ -10,11 +10,11 @@ import (
 // A program may log each function with the state on its entry. The line of a handler then precedes that of the step down which it calls, and
 // both show the same state. If the handler also hides its request, no line tells in which term it has voted, or whether it has taken entries.
 
-// enteredHandler is the last line of a server, if that handles a request in a program whose Timeout precedes its step.
+// enteredHandler is the last line of a server, if that handles a request, and may precede its step.
 type enteredHandler struct {
 	isSet        bool
 	state        shownState
-	hidesRequest bool
+	hidesRequest bool // in a program whose Timeout precedes its step
 	mayHideVote  bool // its state has nothing new
 }
 
@@ -37,30 +37,72 @@ func (d *decoder) shownState() shownState {
 // followHandler takes each line, and reports whether it is such a step down whose effect the line of the handler has had already.
 func (d *decoder) followHandler() (isWithin bool) {
 	l, s := d.l, d.s
-	if !d.c.timeoutPrecedes {
+	if !d.c.timeoutPrecedes && !s.handler.isSet && !d.showsStateToLeave() {
 		return false
 	}
 	h := s.handler
 	if s.handler.isSet = false; !l.hasAny(names.OwnTerm, names.Term) || !d.isAction() || l.isAfterStep() || l.pre {
 		return false
 	}
-	isVote := l.event.Step == names.RequestVote
+	isRequest := l.event.Step == names.RequestVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat
 	switch {
-	case l.event.Receives && !l.event.Response && (isVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat):
-		c, hides := d.shownState(), !l.showsMessage()
-		if isFirst := h.state.Has == 0; isFirst && hides && isVote && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id { // no other step can have cast it
-			d.use.showsAfter |= spec.HasVote
-			d.c.showsAfter |= spec.HasVote
-		}
-		s.handler = enteredHandler{true, c, hides, isVote && hides && c.CurrentTerm == s.term && c.VotedFor == s.vote}
-	case !h.isSet, !l.stepsDown(), l.event.Resigns, d.c.showsAfter&termOrVote != 0, d.shownState() != h.state:
-	case h.state.CurrentTerm < s.term:
+	case isRequest && l.event.Receives && !l.event.Response:
+		d.enterHandler()
+	case h.isSet && l.stepsDown() && !l.event.Resigns:
+		return d.stepsDownWithin(h)
+	}
+	return false
+}
+
+// showsStateToLeave reports whether the line has a message, and a term or a role that the message may end.
+func (d *decoder) showsStateToLeave() bool {
+	l := d.l
+	return l.event.Receives && (l.role == spec.Candidate || l.number[names.OwnTerm] < d.messageTerm()) && l.showsMessage()
+}
+
+func (d *decoder) enterHandler() {
+	s, c := d.s, d.shownState()
+	hides := d.c.timeoutPrecedes && !d.l.showsMessage()
+	hidesVote := hides && d.l.event.Step == names.RequestVote
+	isFirst := s.handler.state.Has == 0
+	if isFirst && hidesVote && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id { // no other step can have cast it
+		d.use.showsAfter |= spec.HasVote
+		d.c.showsAfter |= spec.HasVote
+	}
+	s.handler = enteredHandler{true, c, hides, hidesVote && c.CurrentTerm == s.term && c.VotedFor == s.vote}
+}
+
+// stepsDownWithin takes a step down that follows the line of a handler.
+func (d *decoder) stepsDownWithin(h enteredHandler) bool {
+	s, shown := d.s, d.shownState()
+	hasNewTerm, hasYielded := h.state.CurrentTerm < s.term, h.state.Role == spec.Candidate && s.role == spec.Follower
+	mayLag := d.l.has(names.Vote) && s.vote != spec.Nil && hasNewTerm || d.showsLogEnd() // otherwise the line needs no excuse
+	switch {
+	case (hasNewTerm || hasYielded) && mayLag && shown == h.state.asFollowerIn(s.term): // it follows its own step, but not the vote or the write
+		d.confirmEffect(shown.State)
+		return true
+	case shown != h.state, !d.c.timeoutPrecedes, d.c.showsAfter&termOrVote != 0:
+	case hasNewTerm, hasYielded && mayLag:
 		return true
 	case h.mayHideVote && h.state.Role <= spec.Follower && s.role <= spec.Follower && d.isElectionAhead():
 		d.c.logsOnEntry = true
 		d.doubtEffect(h.state.State)
 	}
 	return false
+}
+
+// asFollowerIn returns the state after a step down in a term.
+func (c shownState) asFollowerIn(term uint64) shownState {
+	if term > c.CurrentTerm {
+		c.CurrentTerm, c.VotedFor = term, spec.Nil
+	}
+	c.Role = min(c.Role, spec.Follower)
+	return c
+}
+
+// hidesTermOfRequest reports whether the current line is of a handler that logs on entry, and does not show the term of its request.
+func (d *decoder) hidesTermOfRequest() bool {
+	return d.c.logsOnEntry && d.s.handler.isSet && d.s.handler.hidesRequest
 }
 
 // isElectionAhead reports whether another server has begun an election in a term that the current one has not shown.

@@ -121,7 +121,8 @@ func (d *decoder) noteAsker(x exchange) {
 		d.noteCampaign(d.s, d.messageTerm())
 	case handles:
 		term := d.l.number[names.MessageTerm]
-		grantsInTerm := x.result == spec.Holds && x.peer.hasTimedOutAsVoter() && d.l.hasTerm() && !d.c.logsEarly
+		showsVote := !d.l.event.HasDirection() || d.named(names.Vote) == x.peer // so its term is that of the vote
+		grantsInTerm := x.result == spec.Holds && (showsVote || x.peer.hasTimedOutAsVoter()) && d.l.hasTerm() && !d.c.logsEarly
 		if term == 0 && (d.hasOneElection(x.peer) || grantsInTerm) && x.peer.term == d.messageTerm() && d.l.namesAction() {
 			term = x.peer.term
 		}
