@@ -14,7 +14,7 @@ import (
 type enteredHandler struct {
 	isSet        bool
 	state        shownState
-	hidesRequest bool // in a program whose Timeout precedes its step
+	hidesRequest bool // in a whole run whose Timeout precedes its step
 	mayHideVote  bool // its state has nothing new
 }
 
@@ -41,7 +41,7 @@ func (d *decoder) followHandler() (isWithin bool) {
 		return false
 	}
 	h := s.handler
-	if s.handler.isSet = false; !l.hasAny(names.OwnTerm, names.Term) || !d.isAction() || l.isAfterStep() || l.pre {
+	if s.handler.isSet = false; !l.hasAny(names.OwnTerm, names.Term) || !l.namesAction() || l.isAfterStep() || l.pre {
 		return false
 	}
 	isRequest := l.event.Step == names.RequestVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat
@@ -62,7 +62,7 @@ func (d *decoder) showsStateToLeave() bool {
 
 func (d *decoder) enterHandler() {
 	s, c := d.s, d.shownState()
-	hides := d.c.timeoutPrecedes && !d.l.showsMessage()
+	hides := d.c.timeoutPrecedes && d.c.WholeRun && !d.l.showsMessage()
 	hidesVote := hides && d.l.event.Step == names.RequestVote
 	isFirst := s.handler.state.Has == 0
 	if isFirst && hidesVote && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id { // no other step can have cast it
