@@ -111,6 +111,8 @@ func TestAnIndexAtTheEndIsNoHost(t *testing.T) {
 	index := strings.Replace(all[0][:strings.Index(all[0], "\n")], ".log", ".index", 1) + "\noffset: 0 position: 0\n"
 	assert.Equal(t, replay.Conforms, pipedDumps(all[2], all[1], all[0], index).Summary.Verdict)
 	assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(all[3], all[2], all[1], all[0], index)}))
+	records := regexp.MustCompile(`(?m)^(Snapshot end|baseOffset).*\n`).ReplaceAllString(all[3], "")
+	assert.NotEqual(t, replay.Violation, pipedDumps(all[0], all[1], all[2], records).Summary.Verdict, "a filtered snapshot is no index")
 }
 
 // TestHostsWithoutCommonOffsets: in one pipe, they print the same text as one node that lacks a segment.

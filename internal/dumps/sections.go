@@ -35,6 +35,7 @@ type Section struct {
 	start, end  uint64 // the offsets of a segment; both are the end offset of a snapshot
 	epoch       uint64 // of the last record; 0 if no batch is shown
 	named       uint64 // the offset in the name of the file
+	isIndex     bool   // the last file that it names is one
 	hasOffsets  bool
 	hasNoOps    bool            // in a batch of its own, since a filter of batches leaves the others
 	inLongBatch bool            // the last batch has several records
@@ -65,7 +66,8 @@ func Scan(in ingest.File) []*Section {
 		}
 		if isName {
 			s.Kind, s.Dir = KindOf(string(path), s.Dir)
-			s.named, _ = strconv.ParseUint(string(offsetInName.Find([]byte(filepath.Base(string(path))))), 10, 63)
+			s.named, _ = strconv.ParseUint(string(offsetInName.Find(path)), 10, 63)
+			s.isIndex = bytes.HasSuffix(bytes.TrimSpace(path), []byte("index"))
 		} else {
 			s.see(rec.Data)
 		}
@@ -73,13 +75,13 @@ func Scan(in ingest.File) []*Section {
 	if src.Err() != nil || !all[0].hasOffsets {
 		return nil
 	}
-	if last := len(all) - 1; !s.hasOffsets { // no file follows these lines, which may be those of an index
+	if last := len(all) - 1; !s.hasOffsets && s.isIndex { // no file follows its lines
 		all[last-1].to, all = s.to, all[:last]
 	}
 	return all
 }
 
-var offsetInName = regexp.MustCompile(`^\d+`)
+var offsetInName = regexp.MustCompile(`\d{20}`)
 
 // KindOf returns what a dumped file is, and the directory of the metadata log. before is that directory so far.
 func KindOf(path, before string) (kind Kind, dir string) {

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"hash/crc32"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
@@ -16,6 +17,8 @@ type enteredHandler struct {
 	state        shownState
 	hidesRequest bool // in a whole run whose Timeout precedes its step
 	mayHideVote  bool // its state has nothing new
+	hasNewVote   bool // for another server
+	showsAfter   bool // an earlier line of that action has shown its new term or vote
 }
 
 const termOrVote = spec.HasTerm | spec.HasVote
@@ -24,14 +27,14 @@ const termOrVote = spec.HasTerm | spec.HasVote
 type shownState struct {
 	spec.State
 	lastIndex uint64
-	logSize   int
+	logSum    uint32
 }
 
 func (d *decoder) shownState() shownState {
 	c := d.state()
 	defaultTerm(&c, d.l.recordedTerm())
 	d.showsBareCommit(&c)
-	return shownState{c, d.l.number[names.LastIndex], len(d.l.text(names.Log))}
+	return shownState{c, d.l.number[names.LastIndex], crc32.ChecksumIEEE([]byte(d.l.text(names.Log)))}
 }
 
 // followHandler takes each line, and reports whether it is such a step down whose effect the line of the handler has had already.
@@ -64,21 +67,25 @@ func (d *decoder) enterHandler() {
 	s, c := d.s, d.shownState()
 	hides := d.c.timeoutPrecedes && d.c.WholeRun && !d.l.showsMessage()
 	hidesVote := hides && d.l.event.Step == names.RequestVote
-	isFirst := s.handler.state.Has == 0
-	if isFirst && hidesVote && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id { // no other step can have cast it
+	hasNewVote := c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id
+	if isFirst := s.handler.state.Has == 0; isFirst && hidesVote && hasNewVote { // no other step can have cast it
 		d.use.showsAfter |= spec.HasVote
-		d.c.showsAfter |= spec.HasVote
 	}
-	s.handler = enteredHandler{true, c, hides, hidesVote && c.CurrentTerm == s.term && c.VotedFor == s.vote}
+	s.handler = enteredHandler{
+		isSet: true, state: c, hidesRequest: hides, mayHideVote: hidesVote && c.CurrentTerm == s.term && c.VotedFor == s.vote,
+		hasNewVote: hasNewVote, showsAfter: d.use.showsAfter&termOrVote != 0,
+	}
 }
 
 // stepsDownWithin takes a step down that follows the line of a handler.
 func (d *decoder) stepsDownWithin(h enteredHandler) bool {
 	s, shown := d.s, d.shownState()
 	hasNewTerm, hasYielded := h.state.CurrentTerm < s.term, h.state.Role == spec.Candidate && s.role == spec.Follower
+	showsGrant := h.hasNewVote && h.state.VotedFor == s.vote                             // so it is no state on entry
 	mayLag := d.l.has(names.Vote) && s.vote != spec.Nil && hasNewTerm || d.showsLogEnd() // otherwise the line needs no excuse
 	switch {
-	case (hasNewTerm || hasYielded) && mayLag && shown == h.state.asFollowerIn(s.term): // it follows its own step, but not the vote or the write
+	case h.showsAfter:
+	case (hasNewTerm || hasYielded) && mayLag && !showsGrant && d.messageTerm() == s.term && shown == h.state.asFollowerIn(s.term): // it follows its own step, but not the vote or the write
 		d.confirmEffect(shown.State)
 		return true
 	case shown != h.state, !d.c.timeoutPrecedes, d.c.showsAfter&termOrVote != 0:
@@ -138,11 +145,16 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 	case c.CurrentTerm < x.peer.latestElection():
 		isBeforeFirst := c.CurrentTerm < cmp.Or(x.peer.firstStood, x.peer.latestElection())
 		lacksVote := x.request == spec.RequestVoteRequest && has(&c.State, spec.HasVote) && c.VotedFor != x.peer.id
-		d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0
-		if d.c.logsOnEntry || isBeforeFirst { // beside actions that follow their steps, it is neither placed nor accused
+		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0; !d.c.logsOnEntry {
+			return
+		}
+		hasOneElection := x.peer.firstStood == 0 || x.peer.firstStood == x.peer.latestElection()
+		if hasOneElection && x.request == spec.RequestVoteRequest && d.knowsOrder() { // in any other term, this vote is a fault
+			d.proveCampaign(x.peer, x.peer.latestElection())
+		} else {
 			d.doubtEffect(c.State)
 		}
-		if d.c.logsOnEntry && (isBeforeFirst || lacksVote) {
+		if isBeforeFirst || lacksVote {
 			d.l.setNumber(names.MessageTerm, x.peer.latestElection())
 		}
 	}

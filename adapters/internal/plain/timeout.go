@@ -141,7 +141,7 @@ func (d *decoder) announce(t timeoutLine) {
 	}
 	impliesElection := l.isStated() || d.c.WholeRun || d.isScout // otherwise a pre-vote may follow, and fail
 	s.timedOut = mayCampaign && impliesElection && !d.hasElectionLines()
-	d.c.timeoutPrecedes = d.c.timeoutPrecedes || s.timedOut && l.namesAction() && t.Role <= spec.Follower // another role may be its effect
+	d.c.timeoutPrecedes = d.c.timeoutPrecedes || s.timedOut && l.namesAction()
 	d.beginTermForMerge()
 	conventions.Settle(&d.c.Recording, d.attempt(s.term))
 }

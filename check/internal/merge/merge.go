@@ -34,7 +34,7 @@ type Merge struct {
 	refs      *refs
 	elections elections // see [span]
 	skims     bool      // quiet lines are skipped
-	middle    int64     // for the logs that show no year: the latest middle of a log; see [roster.Server.UntilMiddle]
+	date      int64     // for the growing logs that show no year: the latest [roster.Server.Date]
 
 	emptyStart emptyStart
 	losses     losses
@@ -49,8 +49,10 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 	c := &Merge{groups: groups, ordered: groups, byServer: make(map[string]*member)}
 	var names []string
 	var lines []order.Lines
-	for _, s := range servers {
+	dates := roster.Dates(servers)
+	for k, s := range servers {
 		m := c.add(s)
+		m.previous, m.isDated = dates[k], true
 		if len(servers) == 1 {
 			m.stamps = nil
 		}
@@ -77,14 +79,14 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
 	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock, wiped: s.LosesData()}
-	m.previous, m.untilMiddle = s.Date(), s.UntilMiddle()
+	m.previous = s.Date()
 	m.ordinary = decode.TraitsOf(s.Adapter()).Ordinary
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m
 	for _, successor := range s.Successors() {
 		c.byServer[successor] = cmp.Or(c.byServer[successor], m)
 	}
-	c.middle = max(c.middle, m.previous+m.untilMiddle)
+	c.date = max(c.date, s.Date())
 	return m
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
@@ -203,14 +202,10 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 
 // eventsOf returns some events of each server by their keys.
 func eventsOf(servers []*Server, some func(*events) []event) (byServer []map[eventKey][]event) {
-	var middle int64
-	for _, s := range servers {
-		middle = max(middle, s.Date()+s.UntilMiddle())
-	}
-	d := newDirectory(servers)
+	d, dates := newDirectory(servers), Dates(servers)
 	for i, s := range servers {
 		list := map[eventKey][]event{}
-		previous := decode.InYearNear(ingest.Stamp{Time: s.Date()}, middle-s.UntilMiddle()).Time
+		previous := dates[i]
 		for _, e := range some(&s.sum.events) {
 			if e.what.kind.isOfOneServer() { // servers call each other by different names
 				owners := d.owners[e.what.server]

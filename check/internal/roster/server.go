@@ -143,21 +143,6 @@ func (s *Server) Overlaps() bool { return s.overlap }
 // Successors returns the members that took the place of the server in its logs.
 func (s *Server) Successors() []string { return s.sum.successors }
 
-// Date returns the time of the first line, with a year if any line shows one.
-func (s *Server) Date() int64 {
-	if last := (ingest.Stamp{Time: s.sum.last}); last.HasYear() {
-		return decode.InYearNear(s.sum.first, cmp.Or(s.sum.beginning, last.Time)).Time
-	}
-	return s.sum.first.Time
-}
-
-// UntilMiddle returns the nanoseconds from the first line to the middle of the log, or of its last year. Logs that overlap have their
-// middles within half a year, although they may begin further apart. So a log without a year takes that which brings the middles nearest.
-func (s *Server) UntilMiddle() int64 {
-	length := max(s.sum.last-s.Date(), 0)
-	return length - min(length, int64(365*24*time.Hour))/2
-}
-
 // Mixed reports whether several servers wrote its log.
 func (s *Server) Mixed() bool { return s.sum.Mixed() }
 
