@@ -1,0 +1,77 @@
+package plain
+
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// If a handler logs its state on entry (onentry.go) and hides its request, no line tells in which term it has voted, or whether it has
+// taken entries. This file places its answer by the elections of the sender, or makes it a guess.
+
+// hidesTermOfRequest reports whether the current line is of a handler that logs on entry, and does not show the term of its request.
+func (d *decoder) hidesTermOfRequest() bool {
+	return d.c.logsOnEntry && d.s.handler.isSet && d.s.handler.hidesRequest
+}
+
+// isElectionAhead reports whether another server has begun an election in a term that the current one has not shown.
+func (d *decoder) isElectionAhead() bool {
+	for _, other := range d.c.servers {
+		if other.latestElection() > d.s.term {
+			return true
+		}
+	}
+	return false
+}
+
+// latestElection returns the last term in which s has campaigned, or is about to.
+func (s *server) latestElection() uint64 {
+	if s.timedOut {
+		return s.term + 1
+	}
+	return s.stood
+}
+
+// doubtHiddenRequest makes the steps of such a handler likely, unless its answer has only one place. A yes to a server that cannot have asked
+// in the term on that line is taken to be for its latest election.
+func (d *decoder) doubtHiddenRequest(x exchange) {
+	h, c := &d.s.handler, &d.s.handler.state
+	switch {
+	case !h.isSet, !h.hidesRequest, x.result == spec.Fails:
+	case d.use.showsAfter&termOrVote != 0, c.LastTerm > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
+	case x.result == spec.Unknown, x.peer == nil:
+		hidesGrant := h.mayHideVote && x.result == spec.Holds && has(&c.State, spec.HasVote) && d.isElectionAhead()
+		if d.c.logsOnEntry || d.c.logsEarly || hidesGrant {
+			d.doubtEffect(c.State)
+		}
+	case x.request == spec.RequestVoteRequest && c.VotedFor == x.peer.id && !d.c.logsOnEntry: // it shows its effect
+	case c.CurrentTerm < x.peer.latestElection():
+		isBeforeFirst := c.CurrentTerm < cmp.Or(x.peer.firstStood, x.peer.latestElection())
+		lacksVote := x.request == spec.RequestVoteRequest && has(&c.State, spec.HasVote) && c.VotedFor != x.peer.id
+		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0; !d.c.logsOnEntry {
+			return
+		}
+		hasOneElection := x.peer.firstStood == 0 || x.peer.firstStood == x.peer.latestElection()
+		if hasOneElection && x.request == spec.RequestVoteRequest && d.knowsOrder() { // in any other term, this vote is a fault
+			d.proveCampaign(x.peer, x.peer.latestElection())
+		} else {
+			d.doubtEffect(c.State)
+		}
+		if isBeforeFirst || lacksVote {
+			d.l.setNumber(names.MessageTerm, x.peer.latestElection())
+		}
+	}
+}
+
+// doubtEffect guesses that the handlers have done no more than the lines show. The vote in the state c of this line needs no guess.
+func (d *decoder) doubtEffect(c spec.State) {
+	isNew := c.CurrentTerm > d.s.term || c.CurrentTerm == d.s.term && c.VotedFor != d.s.vote
+	if has(&c, spec.HasVote) && isNew && c.VotedFor != d.s.id {
+		c.Has &= termOrVote | spec.HasRole
+		d.observeVote(c)
+	}
+	g := d.eventAsRead()
+	g.Text = "each vote and each copy is shown in time, although the handlers log before their steps"
+	d.guess(g)
+}
