@@ -104,6 +104,9 @@ func TestAFaultOfOneLogNeedsNoCommonID(t *testing.T) {
 	assert.Equal(t, replay.Conforms, pipedDumps(all[0], stranger).Summary.Verdict)
 	assert.Equal(t, replay.Violation, pipedDumps(faulty, stranger).Summary.Verdict)
 	assert.Equal(t, replay.Inconclusive, pipedDumps(append(all, stranger)...).Summary.Verdict, "the snapshot may be the stranger's")
+	falls := strings.Replace(all[0], "partitionLeaderEpoch: 1 ", "partitionLeaderEpoch: 9 ", 1)
+	assert.Contains(t, gistOf([]*report.Report{pipedDumps(falls, stranger)}), "K20")
+	assert.Equal(t, replay.Violation, pipedDumps(falls, stranger).Summary.Verdict)
 }
 
 func TestAnIndexAtTheEndIsNoHost(t *testing.T) {
@@ -111,6 +114,9 @@ func TestAnIndexAtTheEndIsNoHost(t *testing.T) {
 	index := strings.Replace(all[0][:strings.Index(all[0], "\n")], ".log", ".index", 1) + "\noffset: 0 position: 0\n"
 	assert.Equal(t, replay.Conforms, pipedDumps(all[2], all[1], all[0], index).Summary.Verdict)
 	assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(all[3], all[2], all[1], all[0], index)}))
+	state := "Dumping " + filepath.Dir(strings.Fields(all[0])[1]) + "/quorum-state\n"
+	assert.Equal(t, []string{"violation", "D13"}, gistOf([]*report.Report{pipedDumps(all[3], all[2], all[1], all[0], state)}))
+	assert.Equal(t, replay.Conforms, pipedDumps(all[2], all[1], all[0], state).Summary.Verdict)
 	records := regexp.MustCompile(`(?m)^(Snapshot end|baseOffset).*\n`).ReplaceAllString(all[3], "")
 	assert.NotEqual(t, replay.Violation, pipedDumps(all[0], all[1], all[2], records).Summary.Verdict, "a filtered snapshot is no index")
 }

@@ -35,7 +35,7 @@ type Section struct {
 	start, end  uint64 // the offsets of a segment; both are the end offset of a snapshot
 	epoch       uint64 // of the last record; 0 if no batch is shown
 	named       uint64 // the offset in the name of the file
-	isIndex     bool   // the last file that it names is one
+	isAuxiliary bool   // the last file that it names has no metadata records, as an index
 	hasOffsets  bool
 	hasNoOps    bool            // in a batch of its own, since a filter of batches leaves the others
 	inLongBatch bool            // the last batch has several records
@@ -67,7 +67,7 @@ func Scan(in ingest.File) []*Section {
 		if isName {
 			s.Kind, s.Dir = KindOf(string(path), s.Dir)
 			s.named, _ = strconv.ParseUint(string(offsetInName.Find(path)), 10, 63)
-			s.isIndex = bytes.HasSuffix(bytes.TrimSpace(path), []byte("index"))
+			s.isAuxiliary = auxiliary.Match(path)
 		} else {
 			s.see(rec.Data)
 		}
@@ -75,13 +75,16 @@ func Scan(in ingest.File) []*Section {
 	if src.Err() != nil || !all[0].hasOffsets {
 		return nil
 	}
-	if last := len(all) - 1; !s.hasOffsets && s.isIndex { // no file follows its lines
+	if last := len(all) - 1; !s.hasOffsets && s.isAuxiliary { // no file follows its lines
 		all[last-1].to, all = s.to, all[:last]
 	}
 	return all
 }
 
 var offsetInName = regexp.MustCompile(`\d{20}`)
+
+// auxiliary matches the other files in the folder of a metadata log. A file with an unknown name may be a snapshot.
+var auxiliary = regexp.MustCompile(`(index|\d\.snapshot|quorum-state|leader-epoch-checkpoint|partition\.metadata)\s*$`)
 
 // KindOf returns what a dumped file is, and the directory of the metadata log. before is that directory so far.
 func KindOf(path, before string) (kind Kind, dir string) {

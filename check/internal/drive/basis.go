@@ -61,7 +61,8 @@ func (d *Driver) hasFinding(rule *spec.Rule) bool {
 // replayAloneFails reports whether there are findings, and each is about the records of one metadata log.
 func (d *Driver) replayAloneFails() bool {
 	mayCompareLogs := func(f *report.Finding) bool {
-		return !slices.Contains(metadata.Rules, f.Rule) || f.Rule.Needs&spec.ShowsSnapshots != 0 // the snapshot may be another host's
+		isOfOneLog := slices.Contains(metadata.Rules, f.Rule) || f.Rule == kraft.EpochsNeverFall
+		return !isOfOneLog || f.Rule.Needs&spec.ShowsSnapshots != 0 // the snapshot may be another host's
 	}
 	return len(d.Report.Findings) > 0 && !slices.ContainsFunc(d.Report.Findings, mayCompareLogs)
 }
@@ -103,7 +104,7 @@ func differsFromTheStart(f *report.Finding) bool { return f.Rule == kraft.LogsMa
 var statesOfLogs = assume.Assumption{
 	Kind: assume.OneCluster, A: assume.Lines{To: inAppendix - 1}, B: assume.Lines{From: inAppendix},
 	Text:   "the files quorum-state are from the cluster of these logs",
-	Unless: "quorum-state is from another cluster; put it beside the log of its node, or name both with --cluster NAME=PATH",
+	Unless: "a file quorum-state is from another cluster; put each beside the log of its node, or name both with --cluster NAME=PATH",
 }
 
 func isInAppendix(f *report.Finding) bool { return f.Ref&inAppendix != 0 }
