@@ -10,7 +10,9 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 func (m *Machine) mayResume(s *server, c *State) bool {
 	term := c.CurrentTerm
 	ofTerm := m.entriesOfTerm(term)
-	hasKeptEntries := c.lastTerm() == term && c.LastIndex >= max(ofTerm.End, ofTerm.Low) // all that any line has shown
+	hasUnreadEnd := c.Has&HasLastTerm == 0 && len(m.action.Entries) > 0 // its last entry is listed, but could not be read
+	mayEndInTerm := c.lastTerm() == term || hasUnreadEnd && c.LastIndex == ofTerm.End
+	hasKeptEntries := mayEndInTerm && c.LastIndex >= max(ofTerm.End, ofTerm.Low) // all that any line has shown
 	hasJustRestarted := s.lines.last == s.lines.start
 	isItsTerm := ofTerm.Leader == s.id && s.term.Lo.N <= term
 	return hasJustRestarted && isItsTerm && hasKeptEntries
