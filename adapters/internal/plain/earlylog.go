@@ -107,8 +107,17 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.S
 
 // mayAppendAt reports whether the log in c may be from before an append at an index. One that has grown, and leaves a gap, has that entry misplaced.
 func (d *decoder) mayAppendAt(c spec.State, index uint64) bool {
+	s := d.s
+	if !d.c.WholeRun { // a missing line explains a gap, but not a log that has shrunk
+		written := s.end
+		if s.queue.last.Index != 0 {
+			written = s.queue.written
+		}
+		hasShrunk := s.writes.endShownIn == s.term && s.leads(c.CurrentTerm) && c.LastIndex < written
+		return !hasShrunk && (d.mayPrecedeWrite() || !d.use.followsWrite())
+	}
 	mayEndBatch := !d.l.hasCommand()
-	return index <= max(c.LastIndex, d.s.queue.last.Index)+1 || c.LastIndex <= d.s.end || mayEndBatch || !d.c.WholeRun
+	return index <= max(c.LastIndex, s.queue.last.Index)+1 || c.LastIndex <= s.end || mayEndBatch
 }
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.

@@ -158,7 +158,8 @@ func (d *decoder) hasLeftRole(c spec.State) bool {
 	s := d.s
 	switch c.Role {
 	case spec.Leader: // a whole state is read at one time, and a server steps down before it answers in a new term
-		return c.Has&wholeState == wholeState && c.CurrentTerm > s.term && d.l.result != spec.Unknown && !d.l.event.Response
+		answers := d.l.result != spec.Unknown || c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id // or only its new vote shows that
+		return c.Has&wholeState == wholeState && c.CurrentTerm > s.term && answers && !d.l.event.Response
 	case spec.Candidate: // it steps down before it accepts or writes anything
 		hasFollowed := c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes // and has begun no pre-vote since
 		showsWrite := d.use.followsWrite() && c.LastIndex > s.end && (d.c.WholeRun || s.writes.endShownIn != 0)

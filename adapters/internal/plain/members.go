@@ -62,9 +62,22 @@ func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
 	mayVote := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
 	showsRequest := l.event.Receives && (d.termIsSure() || l.result == spec.Holds)
+	d.testHiddenOffer(s)
 	if mayVote && !showsRequest && s.askedOthers <= s.term && !d.isScout {
 		a := d.add(spec.Receive)
 		a.Flags, a.Message = spec.Ahead, spec.Message{Type: spec.RequestVoteRequest, Has: spec.MsgTerm, From: s.id, To: d.s.id, Term: s.term + 1}
+	}
+}
+
+// testHiddenOffer doubts a vote for such a candidate, if its log is behind the voter's. The machine cannot compare them before that election begins.
+func (d *decoder) testHiddenOffer(s *server) {
+	voter := d.s
+	votes := d.named(names.Vote) == s && d.l.result == spec.Unknown && d.termOnLine() == s.term+1
+	isBehind := s.endTerm < voter.endTerm && (s.endTerm != 0 || s.end == 0) || s.endTerm == voter.endTerm && s.endTerm != 0 && s.end < voter.end
+	isNew := voter.vote != s.id || voter.term <= s.term
+	if votes && isNew && isBehind && d.isAction() && d.l.event.Step == names.RequestVote {
+		d.raise(d.attempt(s), fmt.Sprintf("%s votes for %s in term %d, although the last line of %[2]s shows an older log than its own",
+			d.c.NameOf(voter.id), d.c.NameOf(s.id), s.term+1))
 	}
 }
 
@@ -77,10 +90,10 @@ func (d *decoder) endProvenAnnouncement() {
 		return
 	}
 	s.timedOut = false
-	d.raise(d.attempt(s.term), fmt.Sprintf("%s is still in term %d, although another file shows its request of term %d", d.c.NameOf(s.id), s.term, s.term+1))
+	d.raise(d.attempt(s), fmt.Sprintf("%s is still in term %d, although another file shows its request of term %d", d.c.NameOf(s.id), s.term, s.term+1))
 }
 
-// attempt names that doubt. A further Timeout in the old term settles it.
-func (d *decoder) attempt(term uint64) string {
-	return fmt.Sprint(d.ownAction("Timeout"), " in term ", term)
+// attempt names the doubts about the election that s has announced. A further Timeout in the old term settles them.
+func (d *decoder) attempt(s *server) string {
+	return fmt.Sprint("Timeout of ", d.c.NameOf(s.id), " in term ", s.term)
 }

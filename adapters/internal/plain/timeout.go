@@ -143,7 +143,7 @@ func (d *decoder) announce(t timeoutLine) {
 	s.timedOut = mayCampaign && impliesElection && !d.hasElectionLines()
 	d.c.timeoutPrecedes = d.c.timeoutPrecedes || s.timedOut && l.namesAction()
 	d.beginTermForMerge()
-	conventions.Settle(&d.c.Recording, d.attempt(s.term))
+	conventions.Settle(&d.c.Recording, d.attempt(s))
 }
 
 // campaign reads a Timeout as the step that raises the term.
