@@ -17,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/dev/inputtest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // sampleFiles returns the files that match a pattern in the samples, unpacked.
@@ -335,6 +336,21 @@ func TestJournalsAcrossNewYear(t *testing.T) {
 		for _, i := range incidentsIn(reports) {
 			assert.WithinDuration(t, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), time.Unix(0, i.From.Time), time.Hour)
 		}
+	}
+}
+
+// TestRotationAcrossNewYear reads real runs of NATS and Nomad, whose times are stretched and show no year. Days lie between the pieces.
+func TestRotationAcrossNewYear(t *testing.T) {
+	for name, want := range map[string]int{"healthy": 0, "wiped": 1} {
+		reports := reportsOn(t, unpackedFiles(t, "testdata/rotated-at-new-year/"+name+"/*"), nil)
+		assert.Len(t, reports, 1, name)
+		wiped := 0
+		for _, i := range incidentsIn(reports) {
+			if i.Kind == story.Wiped {
+				wiped++
+			}
+		}
+		assert.Equal(t, want, wiped, name)
 	}
 }
 

@@ -81,7 +81,7 @@ func sameOrigin(servers []*Server) []*Server {
 	}, func(first, next *Server) bool {
 		again := slices.ContainsFunc(first.Logs, func(l *Log) bool { return l.Path == next.path() })
 		pagesOverlap := overlap(first, next)
-		if again || first.sum.first.Time == 0 || pagesOverlap && !namesPlace(next.part().Origin()) {
+		if again || first.sum.first.Time == 0 || isBeforeNewYear(next, first) || pagesOverlap && !namesPlace(next.part().Origin()) {
 			return false
 		}
 		first.take(next)
@@ -146,7 +146,7 @@ func rotatedNames(servers []*Server) []*Server {
 		mayBeServers := logname.IsNumbered(pieces[len(pieces)-1].main().Path) // node.1 and node.2
 		log := pieces[0]
 		for _, next := range pieces[1:] {
-			if mayBeServers && !seemPieces(log, next) || !mayBeOne(log, next) || overlap(log, next) {
+			if mayBeServers && !seemPieces(log, next) || !mayBeOne(log, next) || overlap(log, next) && !isBeforeNewYear(log, next) {
 				log = next
 				continue
 			}

@@ -14,6 +14,12 @@ import (
 // Date returns the time of the first line, with a year if any line shows one.
 func (s *Server) Date() int64 { return timeNear(s.sum.first.Time, s.sum.beginning) }
 
+// isBeforeNewYear reports whether a is a rotated piece of b that seems the later one only because their lines show no year.
+func isBeforeNewYear(a, b *Server) bool {
+	began := b.sum.first.Time
+	return began < a.sum.first.Time && isNamedOlder(a, b) && a.sum.last <= timeNear(began, a.sum.last)+slack
+}
+
 const year = 8766 * time.Hour
 
 // period is the time of a log, after it was moved by some years.
