@@ -107,6 +107,9 @@ func TestAFaultOfOneLogNeedsNoCommonID(t *testing.T) {
 	falls := strings.Replace(all[0], "partitionLeaderEpoch: 1 ", "partitionLeaderEpoch: 9 ", 1)
 	assert.Contains(t, gistOf([]*report.Report{pipedDumps(falls, stranger)}), "K20")
 	assert.Equal(t, replay.Violation, pipedDumps(falls, stranger).Summary.Verdict)
+	last := strings.LastIndex(all[0], "partitionLeaderEpoch: 1 ")
+	rises := all[0][:last] + strings.Replace(all[0][last:], " 1 ", " 9 ", 1)
+	assert.Equal(t, []string{"violation", "K21"}, gistOf([]*report.Report{pipedDumps(rises, stranger)}))
 }
 
 func TestAnIndexAtTheEndIsNoHost(t *testing.T) {

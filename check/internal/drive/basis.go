@@ -60,8 +60,9 @@ func (d *Driver) hasFinding(rule *spec.Rule) bool {
 
 // replayAloneFails reports whether there are findings, and each is about the records of one metadata log.
 func (d *Driver) replayAloneFails() bool {
+	ofBatches := []*spec.Rule{kraft.EpochsNeverFall, kraft.EpochBegins, kraft.ChangeOfMajority}
 	mayCompareLogs := func(f *report.Finding) bool {
-		isOfOneLog := slices.Contains(metadata.Rules, f.Rule) || f.Rule == kraft.EpochsNeverFall
+		isOfOneLog := slices.Contains(metadata.Rules, f.Rule) || slices.Contains(ofBatches, f.Rule)
 		return !isOfOneLog || f.Rule.Needs&spec.ShowsSnapshots != 0 // the snapshot may be another host's
 	}
 	return len(d.Report.Findings) > 0 && !slices.ContainsFunc(d.Report.Findings, mayCompareLogs)
