@@ -18,6 +18,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/dev/inputtest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // The tests in this file take the flags of TestAnyWay.
@@ -175,6 +176,21 @@ func TestRunsNamedAsPieces(t *testing.T) {
 	require.Contains(t, followed.details(), "I01")
 	require.Equal(t, replay.Inconclusive, report.VerdictOf(followed.reports))
 	require.Empty(t, followed.alarms)
+}
+
+// TestJournalsRotatedDaily follows a real run of Vault, whose times are stretched. The middle piece of n3 has no id, and days lie between the pieces.
+func TestJournalsRotatedDaily(t *testing.T) {
+	files, err := inputtest.Read("testdata/rotated-daily")
+	require.NoError(t, err)
+	followed := asFollowed(t, files)
+	require.Len(t, followed.reports, 1)
+	require.Equal(t, replay.Conforms, report.VerdictOf(followed.reports))
+
+	files, err = inputtest.Read("../../testdata/rotated-at-new-year/wiped")
+	require.NoError(t, err)
+	followed = asFollowed(t, files)
+	require.Len(t, followed.reports, 1)
+	require.True(t, slices.ContainsFunc(followed.reports[0].Story.Incidents, func(i *story.Incident) bool { return i.Kind == story.Wiped }))
 }
 
 // TestSlowFileIsPlacedFirst: on a busy machine, any one file may be read after the others have formed their cluster.

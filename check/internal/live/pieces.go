@@ -47,14 +47,37 @@ func surveyPieces(feeds []*feed) (rotations map[*feed]rotation, breaks []roster.
 		if f.err != nil || f.resumed || len(f.older) == 0 {
 			continue
 		}
-		var logs []*roster.Log
-		for _, path := range append(slices.Clone(f.older), f.Path) {
-			logs = append(logs, roster.Read(ingest.File{Path: path}.JudgedBy(f.judge), nil, f.judge.Given))
+		r := f.surveyRotation(func(string) *ingest.Part { return nil })
+		if r.restsOnGuess() { // a host in the lines may settle that, but finding it means reading all of them
+			r = f.surveyRotation(partOfOneHost)
 		}
-		rotations[f] = rotation{logs, roster.Group(logs)}
-		breaks = append(breaks, roster.Breaks(logs)...)
+		rotations[f] = r
+		breaks = append(breaks, roster.Breaks(r.logs)...)
 	}
 	return rotations, breaks
+}
+
+func (f *feed) surveyRotation(partOf func(path string) *ingest.Part) (r rotation) {
+	for _, path := range append(slices.Clone(f.older), f.Path) {
+		l := roster.Read(ingest.File{Path: path}.JudgedBy(f.judge), partOf(path), f.judge.Given)
+		l.Alone, r.logs = true, append(r.logs, l)
+	}
+	r.roster = roster.Group(r.logs)
+	return r
+}
+
+// restsOnGuess reports whether only a guess joins some pieces.
+func (r rotation) restsOnGuess() bool {
+	isGuessed := func(s *roster.Server) bool { return len(s.Certain()) < len(s.Logs) }
+	return slices.ContainsFunc(r.roster.Clusters, func(c roster.Cluster) bool { return slices.ContainsFunc(c.Servers, isGuessed) })
+}
+
+// partOfOneHost returns the only log in a file whose lines name their host, or nil. The roster of the live logs does not know that host.
+func partOfOneHost(path string) *ingest.Part {
+	if parts := ingest.Parts(path); len(parts) == 1 && parts[0].Origin().Host != "" {
+		return parts[0]
+	}
+	return nil
 }
 
 // sinceBreak returns the pieces before the current one that none of some breaks separates from it.

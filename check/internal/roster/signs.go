@@ -80,7 +80,7 @@ func sameOrigin(servers []*Server) []*Server {
 		return key{l.Part.Origin(), ingest.PieceOf(l.Path).Log}
 	}, func(first, next *Server) bool {
 		again := slices.ContainsFunc(first.Logs, func(l *Log) bool { return l.Path == next.path() })
-		pagesOverlap := overlap(first, next)
+		pagesOverlap := overlap(first, next) && !followsWithoutYear(first, next)
 		if again || first.sum.first.Time == 0 || isBeforeNewYear(next, first) || pagesOverlap && !namesPlace(next.part().Origin()) {
 			return false
 		}

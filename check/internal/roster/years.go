@@ -20,6 +20,12 @@ func isBeforeNewYear(a, b *Server) bool {
 	return began < a.sum.first.Time && isNamedOlder(a, b) && a.sum.last <= timeNear(began, a.sum.last)+slack
 }
 
+// followsWithoutYear reports whether b begins after a has ended, and seems the earlier one only because its first line shows no year.
+func followsWithoutYear(a, b *Server) bool {
+	end := ingest.Stamp{Time: a.sum.last}
+	return end.HasYear() && !b.sum.first.HasYear() && end.Time <= timeNear(b.Date(), end.Time)+slack
+}
+
 const year = 8766 * time.Hour
 
 // period is the time of a log, after it was moved by some years.
