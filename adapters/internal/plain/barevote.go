@@ -8,8 +8,8 @@ import (
 // A handler may show "votedFor" beside a bare term that is new to its server. That is the term of the vote if the line follows its step, and
 // only the request's if it precedes it. This file decides when the vote belongs to that term.
 
-// takeTermOfVote gives the state c that term, if its vote does not fit the last one of the server. That is a guess, unless it shows a new vote
-// for the sender.
+// takeTermOfVote gives the state c that term, if its vote does not fit the last one of the server. That is a guess, unless a whole run shows a
+// new vote for the sender.
 func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
 	l := d.l
 	isNew := has(c, spec.HasVote) && c.VotedFor != d.s.vote
@@ -19,7 +19,7 @@ func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
 		return
 	}
 	setTerm(c, l.number[names.Term])
-	if !grants || !isNew {
+	if !d.c.WholeRun || !isNew {
 		d.guess(keyIs(keyInEvent(l.paths[names.Term], l.title), names.OwnTerm))
 	}
 }
