@@ -20,6 +20,7 @@ var breachOfExcused = [...]struct {
 	conventions.UnwrittenCopy:  {spec.AppendNeedsRequest, "appends", []spec.Field{spec.FieldLastIndex, spec.FieldEntryIndex}},
 	conventions.UnprovenCommit: {spec.CommitQuorum, "commits", []spec.Field{spec.FieldCommit}},
 	conventions.KeptLead:       {spec.RoleGraph, "keeps its role", []spec.Field{spec.FieldRole}},
+	conventions.StaleVote:      {spec.UpToDate, "grants", []spec.Field{spec.FieldVote, spec.FieldLastIndex}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

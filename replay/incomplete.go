@@ -5,7 +5,9 @@ import (
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/internal/ruletopic"
+	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -129,6 +131,16 @@ func (t *trial) doubtByLines(found *msgcheck.Finding) {
 func (t *trial) doubtOldState(f *Finding) {
 	if t.group.OfStates && t.lines.undated.ref != 0 && !f.Rule.Timeless {
 		f.Doubt(afterOldState)
+	}
+}
+
+// doubtOpenVotes doubts a win that may lack only the votes of handlers which log on entry. Such a program hides its copies too, so the
+// majorities of its commits are doubted from then on.
+func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
+	isOpenWin := f.Rule == spec.ElectionQuorum && hidden.BasisOf(a) == hidden.OpenVotes
+	t.mayLogOnEntry = t.mayLogOnEntry || isOpenWin
+	if isOpenWin || t.mayLogOnEntry && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule) {
+		f.Doubt("the handlers log their states before their steps; write each line after its step")
 	}
 }
 

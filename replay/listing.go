@@ -95,6 +95,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 		t.doubtIfGuessed(f)
 	}
 	t.doubtOldState(f)
+	t.doubtOpenVotes(f, a)
 	if a.Flags&spec.SameLine != 0 || f.Doubtful {
 		f.strength = inDoubt // the line may just have been written twice
 	}

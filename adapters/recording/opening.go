@@ -24,10 +24,11 @@ const openingStates = 64
 // opening is what those states have shown.
 type opening struct {
 	isOpen           bool // false after them, and in the saved state of an earlier release
-	hasContradiction bool // one lacks the effect of the answer beside it: it precedes its step, or only its message shows a fault
+	hasContradiction bool // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
 	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun       bool // by a header, which the reader may have yet to reach
 	highestTerm      uint64
+	announced        map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
 	config           string
 	lines            []keptLine
 }
@@ -47,17 +48,34 @@ func (r *reader) survey(l *line, text []byte) {
 	}
 	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
 	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
-	// A Timeout that leaves a follower may begin a pre-vote, but that raises no term. A cluster may start in term 1.
-	lacksCandidate := l.role == spec.Follower && l.numbers[keyTerm] > max(o.highestTerm, 1) && l.hasOnlyLabel("Timeout")
-	o.highestTerm = max(o.highestTerm, l.numbers[keyTerm])
+	lacksCandidate, precedesElection := o.followElections(l)
+	isWholeRun := o.isWholeRun || r.in.Groups.WholeRun
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
-	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
+	case precedesElection && isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case l.isAction && !l.isEvent && (o.isWholeRun || r.in.Groups.WholeRun) && (lacksCandidate || r.events.ContradictsAnswer(text)):
+	case l.isAction && !l.isEvent && isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
 	}
+}
+
+// followElections takes a state, and reports whether it is that of a Timeout which raises the term of a follower, or has a vote in the term
+// after such a line. A Timeout that leaves a follower may begin a pre-vote, but that neither raises a term nor gets a vote.
+func (o *opening) followElections(l *line) (lacksCandidate, precedesElection bool) {
+	term, server := l.numbers[keyTerm], l.text(keyServer)
+	staysFollower := l.role == spec.Follower && l.hasOnlyLabel("Timeout")
+	raisesTerm := term > max(o.highestTerm, 1) // a cluster may start in term 1
+	o.highestTerm = max(o.highestTerm, term)
+	delete(o.announced, server)
+	next, isForAnnouncer := o.announced[l.text(keyVote)]
+	if staysFollower {
+		if o.announced == nil {
+			o.announced = make(map[string]uint64)
+		}
+		o.announced[strings.Clone(server)] = term + 1
+	}
+	return staysFollower && raisesTerm, isForAnnouncer && term == next
 }
 
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.

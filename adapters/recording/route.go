@@ -49,6 +49,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 	case ofAction:
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
+		p.hasOwnEnd = object.Get("ownLastIndex").Exists()
 		mayBeAction := object.Get("action").Exists() && (p.paths[keyTerm] == "currentTerm" || object.Get("index").Exists())
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
@@ -69,7 +70,7 @@ func isNested(object gjson.Result) bool {
 }
 
 // flatKeys are those that the native format has only within an object.
-var flatKeys = []names.Key{names.OwnTerm, names.MessageTerm, names.Role, names.Commit, names.Candidate, names.To}
+var flatKeys = []names.Key{names.OwnTerm, names.MessageTerm, names.Role, names.Vote, names.Commit, names.Candidate, names.To}
 
 func (f leaf) isOnlyOfEvents() bool { return slices.Contains(flatKeys, names.KeyOf(f.path)) }
 
@@ -108,8 +109,8 @@ func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != 
 // too, so they count only beside "term", which the manual's events call "currentTerm".
 func (l *line) hasKeysOfRecording() bool {
 	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
-	const common = 1<<keySeq | 1<<keySnapshotIndex
-	return l.keys&sure != 0 || l.hasTermOfState() && (l.keys&common != 0 || l.documented.has(keyLastIndex) && !l.has(keyLog))
+	hasLogOfState := !l.hasOwnEnd && (l.has(keySnapshotIndex) || l.documented.has(keyLastIndex) && !l.has(keyLog))
+	return l.keys&sure != 0 || l.hasTermOfState() && (l.has(keySeq) || hasLogOfState)
 }
 
 func (l *line) hasTermOfState() bool { return l.documented.has(keyTerm) && !l.hasOwnTerm }

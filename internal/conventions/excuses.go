@@ -26,6 +26,7 @@ const (
 	UnwrittenCopy                     // a follower's write beside a log without its entry
 	UnprovenCommit                    // a commit that needs a yes without an index
 	KeptLead                          // a Resign that shows a leader
+	StaleVote                         // a vote for a candidate whose last line has an older log
 )
 
 // HasExcuse reports whether a habit explains some line already.

@@ -17,6 +17,7 @@ const (
 	InitialState       // a change of role stands for the role in which a process starts
 	LastOfBatch        // the index of an Apply may be the last of several
 	Queued             // a leader's new entries may still wait, and the Index is where its log ends without them
+	OpenVotes          // a win may have votes whose handlers have logged their states before they granted them
 )
 
 func (o *Origin) origin() *Origin { return o }

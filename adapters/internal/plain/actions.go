@@ -76,8 +76,11 @@ func (d *decoder) changesRole(c spec.State) {
 		effect.Has |= spec.HasVote
 	}
 	a := d.record(action.kind, d.afterStep(c, effect))
-	if l.event.Step == names.UpdateTerm {
+	switch l.event.Step {
+	case names.UpdateTerm:
 		d.testNewTerm()
+	case names.BecomeLeader:
+		d.markOpenVotes(a)
 	}
 	d.requireLeader(a)
 }

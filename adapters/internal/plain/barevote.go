@@ -18,10 +18,21 @@ func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
 	if !grants && (!isNew || !hidesMessage) {
 		return
 	}
+	if !d.c.WholeRun && !d.s.hasTerm {
+		d.observeBeginning(*c)
+	}
 	setTerm(c, l.number[names.Term])
 	if !d.c.WholeRun || !isNew {
 		d.guess(keyIs(keyInEvent(l.paths[names.Term], l.title), names.OwnTerm))
 	}
+}
+
+// observeBeginning adds the log and the commit index in the first state c of a server. A vote changes neither, so they need no guess, and they
+// limit what it may have committed before its lines begin.
+func (d *decoder) observeBeginning(c spec.State) {
+	forget(&c, spec.HasRole|spec.HasVote)
+	d.showsBareCommit(&c)
+	d.step(spec.Observe, c)
 }
 
 // showsGrant reports whether only the state c of a handler shows that it votes for the sender.

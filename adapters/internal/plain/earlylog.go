@@ -117,7 +117,15 @@ func (d *decoder) mayAppendAt(c spec.State, index uint64) bool {
 		return !hasShrunk && (d.mayPrecedeWrite() || !d.use.followsWrite())
 	}
 	mayEndBatch := !d.l.hasCommand()
-	return index <= max(c.LastIndex, s.queue.last.Index)+1 || c.LastIndex <= s.end || mayEndBatch
+	leavesGap := index > max(c.LastIndex, s.queue.last.Index)+1 || index > c.LastIndex && d.use.followsWrite() && d.endsWithRequest(c)
+	return !leavesGap || c.LastIndex <= s.end || mayEndBatch
+}
+
+// endsWithRequest reports whether the list beside a ClientRequest ends with the command of that line.
+func (d *decoder) endsWithRequest(c spec.State) bool {
+	last, isListed := d.s.entryAt(c.LastIndex)
+	own := d.entryOn(d.l, &d.contents.logForm)
+	return isListed && own.Kind == spec.Command && last.Hash == own.Hash
 }
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.

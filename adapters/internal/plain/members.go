@@ -69,18 +69,6 @@ func (d *decoder) implyVoteRequest(s *server) {
 	}
 }
 
-// testHiddenOffer doubts a vote for such a candidate, if its log is behind the voter's. The machine cannot compare them before that election begins.
-func (d *decoder) testHiddenOffer(s *server) {
-	voter := d.s
-	votes := d.named(names.Vote) == s && d.l.result == spec.Unknown && d.termOnLine() == s.term+1
-	isBehind := s.endTerm < voter.endTerm && (s.endTerm != 0 || s.end == 0) || s.endTerm == voter.endTerm && s.endTerm != 0 && s.end < voter.end
-	isNew := voter.vote != s.id || voter.term <= s.term
-	if votes && isNew && isBehind && d.isAction() && d.l.event.Step == names.RequestVote {
-		d.raise(d.attempt(s), fmt.Sprintf("%s votes for %s in term %d, although the last line of %[2]s shows an older log than its own",
-			d.c.NameOf(voter.id), d.c.NameOf(s.id), s.term+1))
-	}
-}
-
 // endProvenAnnouncement is for a server that gives up an election which another file has shown. With pre-votes, that file may show a later attempt.
 func (d *decoder) endProvenAnnouncement() {
 	s := d.s

@@ -284,6 +284,7 @@ func (d *decoder) rememberEnd(c spec.State) {
 		d.confirmQueued(&c)
 		d.followQueue(&c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
+		d.testShownOffer(c)
 	}
 	d.testUnwritten(c)
 }

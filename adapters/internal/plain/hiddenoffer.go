@@ -1,0 +1,54 @@
+package plain
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// In a file for each server, a vote may be read before the election that its candidate has announced (members.go). If no line shows the
+// request, the machine cannot compare their logs. This file compares them: first with the candidate's last line, then with its line in that term.
+
+// earlyVote is such a vote, whose voter had a newer log than the last line of the candidate.
+type earlyVote struct {
+	term uint64
+	last spec.Entry // of the voter
+}
+
+// testHiddenOffer doubts a vote for the candidate s, if its log is behind the voter's. During a pre-vote, it may still take entries.
+func (d *decoder) testHiddenOffer(s *server) {
+	voter, term := d.s, s.term+1
+	last := spec.Entry{Index: voter.end, Term: voter.endTerm}
+	votes := d.named(names.Vote) == s && d.l.result == spec.Unknown && d.termOnLine() == term
+	isNew := voter.vote != s.id || voter.term < term
+	if !votes || !isNew || !s.isBehind(last) || !d.isAction() || d.l.event.Step != names.RequestVote {
+		return
+	}
+	name, candidate := d.c.NameOf(voter.id), d.c.NameOf(s.id)
+	d.raise(d.attempt(s), fmt.Sprintf("%s votes for %s in term %d, although the last line of %[2]s shows an older log than its own", name, candidate, term))
+	if d.showsLogEnd() && d.keepsLog() && last.Term < term { // so the voter had that log when it voted
+		s.earlyVote = earlyVote{term, last}
+		d.addExcuse(offerOf(s), conventions.StaleVote,
+			fmt.Sprintf("server %s granted its vote to %s in term %d; the candidate's log is less up to date than its own", name, candidate, term))
+	}
+}
+
+// testShownOffer takes a state c that shows the end of the log. From its Timeout until it steps down, the log of a server can only grow.
+func (d *decoder) testShownOffer(c spec.State) {
+	if s := d.s; c.Role >= spec.Candidate && c.CurrentTerm == s.earlyVote.term && s.isBehind(s.earlyVote.last) {
+		d.refute(offerOf(s), "still shows that log in the term of its election")
+	}
+}
+
+// offerOf names the excuse of such a vote.
+func offerOf(s *server) string { return fmt.Sprint("offer of ", s.id) }
+
+// isBehind reports whether the log of s is known to be less up to date than one that ends with an entry.
+func (s *server) isBehind(last spec.Entry) bool {
+	if s.endTerm == 0 {
+		return s.end == 0 && last.Term != 0
+	}
+	return s.endTerm < last.Term || s.endTerm == last.Term && s.end < last.Index
+}
