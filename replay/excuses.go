@@ -21,13 +21,15 @@ var breachOfExcused = [...]struct {
 	conventions.UnprovenCommit: {spec.CommitQuorum, "commits", []spec.Field{spec.FieldCommit}},
 	conventions.KeptLead:       {spec.RoleGraph, "keeps its role", []spec.Field{spec.FieldRole}},
 	conventions.StaleVote:      {spec.UpToDate, "grants", []spec.Field{spec.FieldVote, spec.FieldLastIndex}},
+	conventions.UnshownVotes:   {spec.ElectionQuorum, "becomes leader", []spec.Field{spec.FieldRole}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.
 func (c *Checker) listRefuted(t *trial, a *spec.Action) {
 	for _, e := range conventions.TakeRefuted(&t.group.Recording) {
 		kind, server, at := breachOfExcused[e.Step], spec.ID(e.Server), spec.Ref(e.Line)
-		if c.countIfHidden(kind.rule) {
+		hadMajority := e.Step == conventions.UnshownVotes && !t.mayLogOnEntry // the machine counts votes that the adapter does not
+		if hadMajority || c.countIfHidden(kind.rule) {
 			continue
 		}
 		f := &Finding{Term: e.Term, strength: certain, Breach: spec.Breach{

@@ -70,7 +70,7 @@ func isNested(object gjson.Result) bool {
 }
 
 // flatKeys are those that the native format has only within an object.
-var flatKeys = []names.Key{names.OwnTerm, names.MessageTerm, names.Role, names.Vote, names.Commit, names.Candidate, names.To}
+var flatKeys = []names.Key{names.OwnTerm, names.MessageTerm, names.Role, names.Commit, names.Candidate, names.To}
 
 func (f leaf) isOnlyOfEvents() bool { return slices.Contains(flatKeys, names.KeyOf(f.path)) }
 

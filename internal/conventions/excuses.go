@@ -27,6 +27,7 @@ const (
 	UnprovenCommit                    // a commit that needs a yes without an index
 	KeptLead                          // a Resign that shows a leader
 	StaleVote                         // a vote for a candidate whose last line has an older log
+	UnshownVotes                      // a win whose voters may have logged before they voted
 )
 
 // HasExcuse reports whether a habit explains some line already.

@@ -52,6 +52,9 @@ func (d *decoder) beginElections() {
 		return
 	}
 	d.beginElectionOfPeer(cmp.Or(term, own.term))
+	if voted := d.named(names.Vote); voted.hasAnnounced(l.number[names.OwnTerm]) && voted != own && voted.id != own.vote && l.namesAction() {
+		d.beginElection(voted, false) // a handler that logs on entry shows its vote beside the next message
+	}
 	d.proveOwnCampaign(term)
 	d.followAnnouncer(term)
 	d.beginTerm(term)

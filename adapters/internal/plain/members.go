@@ -61,7 +61,7 @@ func (d *decoder) leavesElectionToOwnFile(s *server) bool {
 func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
 	mayVote := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
-	showsRequest := l.event.Receives && (d.termIsSure() || l.result == spec.Holds)
+	showsRequest := l.event.Receives && l.hasPeer() && (d.termIsSure() || l.result == spec.Holds)
 	d.testHiddenOffer(s)
 	if mayVote && !showsRequest && s.askedOthers <= s.term && !d.isScout {
 		a := d.add(spec.Receive)

@@ -2,8 +2,10 @@ package plain
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -13,11 +15,20 @@ import (
 
 // openVote is the last line of a server, if that handles a request for a vote, and may precede the grant.
 type openVote struct {
-	isSet bool
 	asker spec.ID // Nil if the line hides it
+	term  uint64  // the highest that the request can have; 0 without such a line
 
 	hasSteppedDown bool // since then; on entry, that line still shows the old term
 }
+
+// openWin is the last win that may have needed such votes.
+type openWin struct {
+	leader   spec.ID
+	term     uint64
+	possible spec.Set // the servers that may have voted for it
+}
+
+const votesOfWin = "votes of a win"
 
 // followOpenVote takes each line once its steps are made. term and vote are those of its server before the line.
 func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
@@ -27,18 +38,34 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 		return
 	}
 	last := s.openVote
-	s.openVote = openVote{}
+	if s.openVote = (openVote{}); last.term != 0 {
+		d.testOpenWin()
+	}
 	if e.Step != names.RequestVote || l.pre || !d.isAction() {
 		return
 	}
 	handles := e.Receives && !e.Response
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
-	d.c.showsVotesInTime = hasVoted && (!handles || !last.isSet) // otherwise it may be the vote of the last handler
-	isStale := l.has(names.MessageTerm) && l.number[names.MessageTerm] < s.term
+	d.c.showsVotesInTime = hasVoted && (!handles || last.term == 0)                   // otherwise it may be the vote of the last handler
 	followsStep := l.isAfterStep() || l.recordedTerm() > term && !last.hasSteppedDown // a state on entry has the old term
-	if handles && l.has(names.Vote) && l.result != spec.Fails && !isStale && !followsStep {
-		s.openVote = openVote{isSet: true, asker: d.named(names.From).id}
+	switch peer := d.named(names.From); {
+	case l.result == spec.Fails:
+		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
+			peer.openVote = openVote{}
+		}
+	case handles && l.has(names.Vote) && !followsStep:
+		s.openVote = openVote{asker: peer.id, term: cmp.Or(l.number[names.MessageTerm], d.latestElectionOf(peer.id))}
 	}
+}
+
+// latestElectionOf returns the term of the latest election of a server, or of any other one if id is Nil.
+func (d *decoder) latestElectionOf(id spec.ID) (term uint64) {
+	for _, s := range d.c.servers {
+		if s != d.s && cmp.Or(id, s.id) == s.id {
+			term = max(term, s.latestElection())
+		}
+	}
+	return term
 }
 
 // markOpenVotes marks the win a, if open votes may complete its majority.
@@ -55,14 +82,31 @@ func (d *decoder) markOpenVotes(a *spec.Action) {
 			possible.Add(voter.id)
 		}
 	}
-	if isOpen && config.Quorum(possible) {
-		hidden.SetBasis(a, hidden.OpenVotes)
+	if !isOpen || !config.Quorum(possible) {
+		return
+	}
+	if hidden.SetBasis(a, hidden.OpenVotes); d.knowsOrder() {
+		d.c.openWin = openWin{d.s.id, term, possible}
+		d.addExcuse(votesOfWin, conventions.UnshownVotes, fmt.Sprintf("server %s became Leader of term %d without the votes of a majority", d.c.NameOf(d.s.id), term))
+	}
+}
+
+// testOpenWin takes the line that follows an open vote. Whether it precedes its step or not, it shows that vote until the term ends.
+func (d *decoder) testOpenWin() {
+	l, w := d.l, &d.c.openWin
+	showsVote := l.has(names.OwnTerm) && l.has(names.Vote) && l.event.Step.Topic() != names.OfProcess // a crash may have lost it
+	if !showsVote || l.number[names.OwnTerm] != w.term || d.named(names.Vote).id == w.leader {
+		return
+	}
+	w.possible.Remove(d.s.id)
+	if config := d.c.ConfigOf(d.c.Voters); config != nil && !config.Quorum(w.possible) {
+		d.refute(votesOfWin, "has not voted for it in that term")
 	}
 }
 
 // mayHaveGranted reports whether the open vote of s may be for a candidate in a term.
 func (s *server) mayHaveGranted(candidate *server, term uint64) bool {
 	isFree := s.term < term || s.term == term && s.vote == spec.Nil
-	isAsked := s.openVote.isSet && cmp.Or(s.openVote.asker, candidate.id) == candidate.id
+	isAsked := s.openVote.term >= term && cmp.Or(s.openVote.asker, candidate.id) == candidate.id
 	return isAsked && isFree && !candidate.isBehind(spec.Entry{Index: s.end, Term: s.endTerm})
 }

@@ -257,7 +257,7 @@ func (d *decoder) followSnapshot(was recordedState) {
 	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
 	d.s.recorded.snapshot = now
 	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
-	hasNoSender := l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed
+	hasNoSender := was.leads && d.s.recorded.leads || l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed
 	if now != was.snapshot && (now.Index <= was.end || hasNoSender) && !isLoaded {
 		d.addRecordedSnapshot(now)
 	}
