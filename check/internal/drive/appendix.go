@@ -39,19 +39,25 @@ func (t *Trace) openStates(states []*metadatalog.Folder) {
 }
 
 // next is [decode.Input.Next] for the input, and then the appendix.
-func (t *Trace) next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool) {
+func (t *Trace) next(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) (ok bool) {
+	if s, isStream := t.Input.(*decode.Stream); isStream && t.appendix == nil { // each call that hands on an outcome costs 1% of a check
+		if ok = s.Source.Next(rec); ok {
+			*out = s.Decode(rec, a)
+		}
+		return ok
+	}
 	if !t.readsAppendix {
-		if out, ok = t.Input.Next(rec, a); ok || t.appendix == nil {
-			return out, ok
+		if *out, ok = t.Input.Next(rec, a); ok || t.appendix == nil {
+			return ok
 		}
 		t.readsAppendix = true
 		for _, g := range t.Groups.List {
 			g.Recording.CallsBeside = !t.endsWithStates
 		}
 	}
-	out, ok = t.appendix.Next(rec, a)
+	*out, ok = t.appendix.Next(rec, a)
 	rec.Ref |= inAppendix
-	return out, ok
+	return ok
 }
 
 // inputOf returns the input that has a line, and the ref by which it knows that.
