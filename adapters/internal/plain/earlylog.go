@@ -99,7 +99,8 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.S
 	if d.readLog(c); !d.mayAppendAt(*c, index) || d.l.isAfterStep() {
 		return shown
 	}
-	if shown = *c; d.l.has(names.Log) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
+	hasShrunk := d.isRecorded() && d.s.recorded.leads && d.s.queue.last.Index == 0 && c.LastIndex < min(index, d.s.recorded.end) // no request waits, which would explain that
+	if shown = *c; hasShrunk || d.l.has(names.Log) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
 		d.observeBefore(c, logEnd)
 	}
 	return shown

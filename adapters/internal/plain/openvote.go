@@ -33,7 +33,7 @@ const votesOfWin = "votes of a win"
 // followOpenVote takes each line once its steps are made. term and vote are those of its server before the line.
 func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	l, s, e := d.l, d.s, d.l.event
-	if d.c.showsVotesInTime || l.stepsDown() || e.Step == names.Persist { // a handler may log those before it votes
+	if l.stepsDown() || e.Step == names.Persist { // a handler may log those before it votes
 		s.openVote.hasSteppedDown = s.openVote.hasSteppedDown || l.stepsDown()
 		return
 	}
@@ -41,13 +41,13 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	if s.openVote = (openVote{}); last.term != 0 {
 		d.testOpenWin()
 	}
-	if e.Step != names.RequestVote || l.pre || !d.isAction() {
+	if d.c.showsVotesInTime || e.Step != names.RequestVote || l.pre || !d.isAction() {
 		return
 	}
 	handles := e.Receives && !e.Response
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
-	d.c.showsVotesInTime = hasVoted && (!handles || last.term == 0)                   // otherwise it may be the vote of the last handler
-	followsStep := l.isAfterStep() || l.recordedTerm() > term && !last.hasSteppedDown // a state on entry has the old term
+	d.c.showsVotesInTime = hasVoted && (!handles || last.term == 0)                 // otherwise it may be the vote of the last handler
+	followsStep := l.isAfterStep() || l.recordedTerm() > term && last == openVote{} // on entry, only an earlier line explains a new term
 	switch peer := d.named(names.From); {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
