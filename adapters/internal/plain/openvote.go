@@ -47,7 +47,7 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	handles := e.Receives && !e.Response
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
 	d.c.showsVotesInTime = hasVoted && (!handles || last.term == 0)                 // otherwise it may be the vote of the last handler
-	followsStep := l.isAfterStep() || l.recordedTerm() > term && last == openVote{} // on entry, only an earlier line explains a new term
+	followsStep := l.isAfterStep() || l.recordedTerm() > max(term, last.term) && !last.hasSteppedDown // on entry, only an earlier line explains a new term
 	switch peer := d.named(names.From); {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
