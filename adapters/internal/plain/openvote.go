@@ -44,17 +44,19 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	if d.c.showsVotesInTime || e.Step != names.RequestVote || l.pre || !d.isAction() {
 		return
 	}
-	handles := e.Receives && !e.Response
+	peer, handles := d.named(names.From), e.Receives && !e.Response
+	asked := cmp.Or(l.number[names.MessageTerm], d.latestElectionOf(peer.id))
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
-	d.c.showsVotesInTime = hasVoted && (!handles || last.term == 0)                 // otherwise it may be the vote of the last handler
+	mayBeOfLast := handles && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
+	d.c.showsVotesInTime = hasVoted && !mayBeOfLast
 	followsStep := l.isAfterStep() || l.recordedTerm() > max(term, last.term) && !last.hasSteppedDown // on entry, only an earlier line explains a new term
-	switch peer := d.named(names.From); {
+	switch {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
 			peer.openVote = openVote{}
 		}
 	case handles && l.has(names.Vote) && !followsStep:
-		s.openVote = openVote{asker: peer.id, term: cmp.Or(l.number[names.MessageTerm], d.latestElectionOf(peer.id))}
+		s.openVote = openVote{asker: peer.id, term: asked}
 	}
 }
 
