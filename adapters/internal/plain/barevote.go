@@ -35,18 +35,6 @@ func (d *decoder) observeBeginning(c spec.State) {
 	d.step(spec.Observe, c)
 }
 
-// dropEchoedTerm forgets a bare term that may only repeat that of the server, as a logger's context does. A yes needs a message of that term anyway.
-func (d *decoder) dropEchoedTerm() {
-	l := d.l
-	if !l.has(names.Term) || !l.has(names.OwnTerm) || l.number[names.Term] != l.number[names.OwnTerm] || l.stated[names.Term] {
-		return
-	}
-	d.c.echoesTerm = d.c.echoesTerm || l.event.Step == names.Timeout && l.namesAction()
-	if d.c.echoesTerm && l.event.Step == names.AppendEntries && l.event.Receives && !l.event.Response && l.result != spec.Holds {
-		l.present[names.Term] = false
-	}
-}
-
 // showsGrant reports whether only the state c of a handler shows that it votes for the sender.
 func (d *decoder) showsGrant(x exchange, c spec.State) bool {
 	handlesRequest := d.l.namesAction() && x.request == spec.RequestVoteRequest && !x.asks && x.result == spec.Unknown
