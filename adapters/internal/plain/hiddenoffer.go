@@ -21,9 +21,10 @@ type earlyVote struct {
 func (d *decoder) testHiddenOffer(s *server) {
 	voter, term := d.s, s.term+1
 	last := spec.Entry{Index: voter.end, Term: voter.endTerm}
-	votes := d.named(names.Vote) == s && d.l.result == spec.Unknown && d.termOnLine() == term
+	hidesAnswer := d.isAction() && d.l.event.Step == names.RequestVote && d.l.result == spec.Unknown // only its state shows a vote
 	isNew := voter.vote != s.id || voter.term < term
-	if !votes || !isNew || !s.isBehind(last) || !d.isAction() || d.l.event.Step != names.RequestVote {
+	votes := isNew && d.named(names.Vote) == s && d.termOnLine() == term
+	if !hidesAnswer || !votes || !s.isBehind(last) {
 		return
 	}
 	name, candidate := d.c.NameOf(voter.id), d.c.NameOf(s.id)
