@@ -135,11 +135,12 @@ func (t *trial) doubtOldState(f *Finding) {
 }
 
 // doubtOpenVotes doubts a win that may lack only the votes of handlers which log on entry. Such a program hides its copies too, so the
-// majorities of its commits are doubted from then on.
+// majorities of its commits are doubted from then on. Before that, only those are that need the copies of such handlers.
 func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 	isOpenWin := f.Rule == spec.ElectionQuorum && hidden.BasisOf(a) == hidden.OpenVotes
 	t.mayLogOnEntry = t.mayLogOnEntry || isOpenWin
-	if isOpenWin || t.mayLogOnEntry && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule) {
+	mayHideCopies := t.mayLogOnEntry || conventions.IsOpenCommit(&t.group.Recording, uint64(a.Ref))
+	if isOpenWin || mayHideCopies && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule) {
 		f.Doubt("the handlers log their states before their steps; write each line after its step")
 	}
 }

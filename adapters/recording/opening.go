@@ -3,12 +3,14 @@ package recording
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
@@ -28,6 +30,8 @@ type opening struct {
 	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun       bool // by a header, which the reader may have yet to reach
 	highestTerm      uint64
+	votedIn          uint64            // the highest term with a vote for another server
+	askedForVote     string            // the server of the last handler of such a request
 	announced        map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
 	config           string
 	lines            []keptLine
@@ -49,25 +53,28 @@ func (r *reader) survey(l *line, text []byte) {
 	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
 	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
 	lacksCandidate, precedesElection := o.followElections(l)
+	lacksVotes := !r.in.IsMember && o.followVotes(l) // the votes may be in other files
 	isWholeRun := o.isWholeRun || r.in.Groups.WholeRun
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
 	case precedesElection && isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case l.isAction && !l.isEvent && isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
+	case l.isAction && !l.isEvent && isWholeRun && (lacksCandidate || lacksVotes || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
 	}
 }
 
-// followElections takes a state, and reports whether it is that of a Timeout which raises the term of a follower, or has a vote in the term
-// after such a line. A Timeout that leaves a follower may begin a pre-vote, but that neither raises a term nor gets a vote.
+// followElections takes a state, and reports whether it is that of a Timeout which raises the term of a follower, or enters or votes in
+// the term after such a line. A Timeout that leaves a follower may begin a pre-vote, but that neither raises a term nor gets a vote.
 func (o *opening) followElections(l *line) (lacksCandidate, precedesElection bool) {
 	term, server := l.numbers[keyTerm], l.text(keyServer)
 	staysFollower := l.role == spec.Follower && l.hasOnlyLabel("Timeout")
 	raisesTerm := term > max(o.highestTerm, 1) // a cluster may start in term 1
-	o.highestTerm = max(o.highestTerm, term)
 	delete(o.announced, server)
+	isFirstFollower := term > o.highestTerm && l.role == spec.Follower && l.isAction // a live input must not accuse it before its vote arrives
+	followsAnnouncer := isFirstFollower && slices.Contains(slices.Collect(maps.Values(o.announced)), term)
+	o.highestTerm = max(o.highestTerm, term)
 	next, isForAnnouncer := o.announced[l.text(keyVote)]
 	if staysFollower {
 		if o.announced == nil {
@@ -75,7 +82,20 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 		}
 		o.announced[strings.Clone(server)] = term + 1
 	}
-	return staysFollower && raisesTerm, isForAnnouncer && term == next
+	return staysFollower && raisesTerm, isForAnnouncer && term == next || followsAnnouncer
+}
+
+// followVotes takes a state, and reports whether it is that of a win for which no state has shown a vote, although another server has handled a
+// request. That handler may log on entry.
+func (o *opening) followVotes(l *line) (lacksVotes bool) {
+	term, server, vote := l.numbers[keyTerm], l.text(keyServer), l.text(keyVote)
+	if l.has(keyVote) && l.hasOnlyLabel("HandleRequestVoteRequest") {
+		o.askedForVote = strings.Clone(server)
+	}
+	if vote != server && !plain.IsNobody(vote) {
+		o.votedIn = max(o.votedIn, term)
+	}
+	return cmp.Or(o.askedForVote, server) != server && o.votedIn < term && l.hasOnlyLabel("BecomeLeader")
 }
 
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.

@@ -24,6 +24,8 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 
 	hasWholeStates, logsFollowWrites bool
+
+	openCommit uint64 `state:"-"` // a spec.Ref
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -80,3 +82,9 @@ func LogsFollowWrites(r *Recording) bool { return r.logsFollowWrites }
 
 // HasWholeStates reports whether [NoteWholeState] was called.
 func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
+
+// NoteOpenCommit notes that the commit on the current line may have copies whose handlers have logged their states before they wrote them.
+func NoteOpenCommit(r *Recording, line uint64) { r.openCommit = line }
+
+// IsOpenCommit reports whether a line has such a commit.
+func IsOpenCommit(r *Recording, line uint64) bool { return r.openCommit == line && line != 0 }

@@ -107,11 +107,12 @@ func (d *decoder) awaitRole(kind midStep) {
 func (d *decoder) followUnfinished(was recordedState) {
 	l, s, u := d.l, d.s, &d.s.unfinished
 	term := l.recordedTerm()
-	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0 // otherwise its win may lack a line
+	cannotHaveWon := term == l.number[names.MessageTerm] || d.c.Counted && was.term != 0        // otherwise its win may lack a line
+	hasEffect := d.isAction() && (l.event.Step != names.UpdateTerm || l.has(names.MessageTerm)) // see [decoder.isRoleAction]
 	switch isUnelected := l.role == spec.Leader && term > s.led && cannotHaveWon; {
 	case isUnelected && l.event.Step == names.Persist:
 		d.awaitRole(storing)
-	case isUnelected && l.stepsDown() && !d.isAction():
+	case isUnelected && l.stepsDown() && !hasEffect:
 		d.awaitRole(steppingDown)
 	case u.kind != noMidStep:
 		d.finish((l.role != spec.Leader || u.kind == entering) && d.endsStep(was))

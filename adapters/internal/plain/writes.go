@@ -149,11 +149,15 @@ func (d *decoder) followOffers(x exchange) {
 	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
-	offered := leader.end
-	if u := d.uses["ClientRequest"]; leader.endTerm < leader.term || u == nil || u.showsBefore != 0 { // its last entry may be on no line yet
-		offered++
-	}
-	if s.writes.offered = max(s.writes.offered, offered); !leader.leads(d.messageTerm()) && x.result != spec.Fails {
+	if s.writes.offered = max(s.writes.offered, d.highestOffer(leader)); !leader.leads(d.messageTerm()) && x.result != spec.Fails {
 		s.writes.offered = spec.Any
 	}
+}
+
+// highestOffer returns the highest index that a request of a leader can have now.
+func (d *decoder) highestOffer(leader *server) uint64 {
+	if u := d.uses["ClientRequest"]; leader.endTerm < leader.term || u == nil || u.showsBefore != 0 { // its last entry may be on no line yet
+		return leader.end + 1
+	}
+	return leader.end
 }

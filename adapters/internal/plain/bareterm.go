@@ -1,19 +1,34 @@
 package plain
 
 import (
+	"cmp"
+
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A handler may show "votedFor" beside a bare term that is new to its server. That is the term of the vote if the line follows its step, and
-// only the request's if it precedes it. This file decides when the vote belongs to that term.
+// A handler may show its state beside a bare term that is new to its server. That is the term of the state if the line follows its step, and
+// only the request's if it precedes it. This file decides when the state belongs to that term.
+
+// hasEnteredBareTerm reports whether the server of an action has entered the new term beside its message, whichever of the two that term
+// describes: its last line has announced the term, or its log ends with an entry of it.
+func (d *decoder) hasEnteredBareTerm() bool {
+	l, term := d.l, d.l.number[names.Term]
+	if term <= d.s.term || !d.isAction() {
+		return false
+	}
+	lastListed := gjson.Get(l.text(names.Log), "@reverse.0.term").Uint()
+	return term == d.s.nextTerm || term == cmp.Or(lastListed, l.number[l.first(names.OwnLastTerm, names.LastTerm)])
+}
 
 // takeTermOfVote gives the state c that term, if its vote does not fit the last one of the server. That is a guess, unless a whole run shows a
 // new vote for the sender.
 func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
 	l := d.l
 	isNew := has(c, spec.HasVote) && c.VotedFor != d.s.vote
-	hidesMessage := l.namesAction() && has(c, spec.HasRole) && !l.hasPeer()
+	hidesMessage := l.namesAction() && (has(c, spec.HasRole) || d.c.WholeRun) && !l.hasPeer()
 	grants := d.showsGrant(x, *c)
 	if !grants && (!isNew || !hidesMessage) {
 		return

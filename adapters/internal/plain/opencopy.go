@@ -1,0 +1,64 @@
+package plain
+
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file is openvote.go for entries. A handler that logs its state on entry shows its copy only on the next line of its server, and the
+// leader may commit before that. So unless the handlers are known to follow their steps, a commit that needs such a copy is marked.
+
+// openCopy is the last request of a leader that a server has handled, and not refused.
+type openCopy struct {
+	term, reach uint64 // the highest term and index that the request can have
+	isLast      bool   // no later line shows its effect
+}
+
+// followOpenCopy takes each line of a whole run once its steps are made. commit is the index of its server before the line.
+func (d *decoder) followOpenCopy(commit uint64) {
+	l, s, e := d.l, d.s, d.l.event
+	mayPrecedeSteps := d.c.earlyHandler != "" || !d.c.showsVotesInTime
+	if !mayPrecedeSteps || !d.isAction() || conventions.LogsFollowWrites(&d.c.Recording) {
+		return
+	}
+	mayTakeEntries := e.Step == names.AppendEntries && e.Receives && !e.Response && l.result != spec.Fails
+	switch {
+	case mayTakeEntries && !d.use.followsWrite() && !l.isAfterStep():
+		d.noteOpenCopy()
+	case !l.stepsDown(): // a handler may log that before it writes
+		s.openCopy.isLast = false
+	}
+	if s.commit > commit && s.leads(s.term) && d.mayHaveCopies() {
+		conventions.NoteOpenCommit(&d.c.Recording, uint64(d.rec.Ref))
+	}
+}
+
+// noteOpenCopy takes the line of such a handler. If that hides the sender, it may be any leader that the server can follow.
+func (d *decoder) noteOpenCopy() {
+	open, sender := &d.s.openCopy, d.named(names.From).id
+	open.isLast = false
+	for _, leader := range d.c.servers {
+		if leader.led >= max(d.s.term, open.term, 1) && cmp.Or(sender, leader.id) == leader.id {
+			*open = openCopy{leader.led, d.highestOffer(leader), true}
+		}
+	}
+	if d.l.has(names.PrevIndex) && d.l.hasAny(names.Entries, names.Count) {
+		open.reach = d.position(names.PrevIndex) + d.l.countOfEntries()
+	}
+}
+
+// mayHaveCopies reports whether a majority may have taken what the current server has committed.
+func (d *decoder) mayHaveCopies() bool {
+	leader, config := d.s, d.c.ConfigOf(d.c.Voters)
+	possible := spec.SetOf(leader.id)
+	for _, s := range d.c.servers {
+		open := s.openCopy
+		if open.term >= leader.term && (open.isLast && open.reach >= leader.commit || s.end >= leader.commit) {
+			possible.Add(s.id)
+		}
+	}
+	return config != nil && config.Quorum(possible)
+}
