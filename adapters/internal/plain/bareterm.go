@@ -28,7 +28,8 @@ func (d *decoder) hasEnteredBareTerm() bool {
 func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
 	l := d.l
 	isNew := has(c, spec.HasVote) && c.VotedFor != d.s.vote
-	hidesMessage := l.namesAction() && (has(c, spec.HasRole) || d.c.WholeRun) && !l.hasPeer()
+	fitsNoEarlierTerm := d.c.WholeRun && d.named(names.Vote).firstStood == l.number[names.Term]
+	hidesMessage := l.namesAction() && (has(c, spec.HasRole) || fitsNoEarlierTerm) && !l.hasPeer()
 	grants := d.showsGrant(x, *c)
 	if !grants && (!isNew || !hidesMessage) {
 		return
