@@ -1,6 +1,6 @@
 # `make` lists the first targets, and `make help-all` all of them.
 .DEFAULT_GOAL := help
-.PHONY: help help-all build quick test test-sweeps test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
+.PHONY: help help-all build quick test test-sweeps test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard profile soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
 
 # describe lists the targets that match a regular expression.
 describe = grep -E '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/:.*\#\# /\t/' | expand -t 17
@@ -34,6 +34,8 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 #
 # Some tests wait for other processes, so one more package runs at a time than there are cores.
 quick test test-sweeps test-long test-releases: export GOGC = 400
+# With the program's profile, Go would compile every package a second time. The demo and the real clusters run the optimized build.
+quick test test-sweeps test-long test-releases race fuzz lint api docs golden: export GOFLAGS := $(shell go env GOFLAGS) -pgo=off
 shortTests = bin/gotestsum --format-hide-empty-pkg -- -p $$(($$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)) -short -tags short -vet=off -timeout 30m
 test: bin/gotestsum ## run the tests, without the sweeps, the long searches and the releases' saved states
 	go list -export ./cmd/tracecheck >/dev/null
@@ -225,6 +227,9 @@ soak-joined:
 BENCH = go run -ldflags=-funcalign=64 ./internal/dev/bench
 
 GUARD ?=
+profile: build ## record the CPU profile by which Go optimizes the program; RECORDINGS=DIR adds the long traces
+	go run -trimpath ./internal/dev/bench -profile
+
 bench-guard: build ## fail if a row of the benchmark is slower by half than in the last release; GUARD='-release 90093004 -rounds 15 -rows etcd'
 	$(BENCH) -guard $(GUARD)
 

@@ -23,7 +23,12 @@ func main() {
 	rounds := flag.Int("rounds", 3, "how often -guard runs each program on a large input; it takes the median")
 	rows := flag.String("rows", "", "measure only the rows whose names match")
 	watched := flag.Int("watcher", 0, "in place of all else, measure the memory of a watcher up to so many lines, and fail if it is not flat")
+	profiling := flag.Bool("profile", false, "in place of all else, write "+profilePath)
 	flag.Parse()
+	if *profiling {
+		writeProfile()
+		return
+	}
 	var g *guard
 	if *guarding {
 		g = &guard{release: *release, rounds: *rounds}
