@@ -28,14 +28,18 @@ func (g *guard) workload(w workload, p *prepared) {
 }
 
 func (g *guard) recording(r *recording) {
-	was, has := g.control.perLine(r.name)
-	if !has {
+	if _, has := g.control.perLine(r.name); !has {
 		fmt.Printf("%s: not compared, because %s does not measure this input\n", r.name, g.control.commit)
 		return
 	}
 	g.compare(r.name, func() float64 {
-		_, now := r.measure() // both are ratios to gjson, so they hold while the machine changes its speed
-		return now / was
+		var ratios []float64
+		for range g.rounds { // both are ratios to gjson, but those too vary by a tenth between runs
+			was, _ := g.control.perLine(r.name)
+			_, now := r.measure()
+			ratios = append(ratios, now/was)
+		}
+		return median(ratios)
 	})
 }
 

@@ -20,7 +20,7 @@ const program = "bin/tracecheck"
 func main() {
 	guarding := flag.Bool("guard", false, "fail if a row is slower by half than in the last release")
 	release := flag.String("release", "", "the commit that -guard compares with, in place of the last release")
-	rounds := flag.Int("rounds", 3, "how often -guard runs each program on a large input; it takes the median")
+	rounds := flag.Int("rounds", 3, "how often -guard runs each program on an input; it takes the median")
 	rows := flag.String("rows", "", "measure only the rows whose names match")
 	watched := flag.Int("watcher", 0, "in place of all else, measure the memory of a watcher up to so many lines, and fail if it is not flat")
 	profiling := flag.Bool("profile", false, "in place of all else, write "+profilePath)
