@@ -94,13 +94,12 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if d.ev == "" {
 		return scan.Unrecognised("no ev")
 	}
-	out := d.event(a)
-	if out.Verdict != adapters.Checked {
-		return out
+	if out := d.event(a); out.verdict != adapters.Checked {
+		return adapters.Outcome{Verdict: out.verdict, Why: out.why}
 	}
 	d.order.flagLost(a)
 	if d.duplicateKey {
-		out.Warn = adapters.DuplicateKey
+		return adapters.Outcome{Warn: adapters.DuplicateKey}
 	}
-	return out
+	return adapters.Outcome{}
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/internal/scan"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -64,18 +63,24 @@ func (q *asked) put(id uint64) { q[id%uint64(len(q))] = id }
 
 func (q *asked) has(id uint64) bool { return id == 0 || q[id%uint64(len(q))] == id }
 
+// outcome is the part of an [adapters.Outcome] that an event decides. It fits into registers, and the whole one does not.
+type outcome struct {
+	verdict adapters.Verdict
+	why     string
+}
+
 // event turns a line into an action.
-func (d *decoder) event(a *spec.Action) adapters.Outcome {
+func (d *decoder) event(a *spec.Action) outcome {
 	if d.group == nil {
 		d.group = d.groups.Get("", profile, shows)
 	}
 	if d.ev == "note" {
 		d.order.next(nil, d.seq)
 		a.Group, a.Note = d.group.Index, spec.Note{Kind: spec.HarnessRemark, Text: strings.Clone(d.note)}
-		return scan.Ignored("note")
+		return outcome{adapters.Ignored, "note"}
 	}
 	if d.node == "" {
-		return scan.Damaged("no node")
+		return outcome{adapters.Damaged, "no node"}
 	}
 	n := d.nodes[d.node]
 	if n == nil {
@@ -84,7 +89,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 	}
 	a.Server = n.id
 	if late := d.number(n, a); late {
-		return adapters.Outcome{} // it is not replayed, and changes nothing here
+		return outcome{} // it is not replayed, and changes nothing here
 	}
 	switch d.ev {
 	case "start":
@@ -95,7 +100,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 		d.writesTerm(n, a)
 	case "vote_term":
 		n.voteTerm, n.vote = d.term, spec.Nil
-		return scan.Ignored("first half of a vote")
+		return outcome{adapters.Ignored, "first half of a vote"}
 	case "vote":
 		n.vote = d.group.Server([]byte(d.cand))
 		if d.term != 0 {
@@ -113,7 +118,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 		d.apply(a)
 	case "snap_done":
 		if n.receiving != 0 {
-			return scan.Ignored("the receiver's copy of a snapshot")
+			return outcome{adapters.Ignored, "the receiver's copy of a snapshot"}
 		}
 		a.Kind, a.Index, a.Term = spec.TakeSnapshot, d.i, d.t
 	case "restore":
@@ -121,15 +126,15 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 	case "send", "recv", "reply", "ack":
 		return d.message(n, a)
 	case "leader":
-		return scan.Ignored("whom a server follows")
+		return outcome{adapters.Ignored, "whom a server follows"}
 	case "peer":
-		return scan.Ignored("replication to a peer")
+		return outcome{adapters.Ignored, "replication to a peer"}
 	case "snap_create":
-		return scan.Ignored("beginning of a snapshot")
+		return outcome{adapters.Ignored, "beginning of a snapshot"}
 	default:
-		return scan.Unrecognised("unknown ev")
+		return outcome{adapters.Unrecognised, "unknown ev"}
 	}
-	return adapters.Outcome{}
+	return outcome{}
 }
 
 // start decodes a start. Here prevI and prevT are the snapshot, and t is the term of the stored vote.
@@ -178,13 +183,13 @@ var roles = map[string]spec.Role{"Follower": spec.Follower, "Candidate": spec.Ca
 
 // becomes is a change of role. A candidate asks for pre-votes first; its election
 // begins with the write of the term.
-func (d *decoder) becomes(n *node, a *spec.Action) adapters.Outcome {
+func (d *decoder) becomes(n *node, a *spec.Action) outcome {
 	if d.role == "Shutdown" {
-		return scan.Ignored("shutdown")
+		return outcome{adapters.Ignored, "shutdown"}
 	}
 	role, ok := roles[d.role]
 	if !ok {
-		return scan.Unrecognised("unknown role")
+		return outcome{adapters.Unrecognised, "unknown role"}
 	}
 	n.role = role
 	switch role {
@@ -196,7 +201,7 @@ func (d *decoder) becomes(n *node, a *spec.Action) adapters.Outcome {
 	default:
 		a.Kind = spec.BecomeLeader
 	}
-	return adapters.Outcome{}
+	return outcome{}
 }
 
 // log is a change of the LogStore.
