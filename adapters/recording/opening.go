@@ -29,6 +29,7 @@ type opening struct {
 	hasContradiction bool // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
 	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun       bool // by a header, which the reader may have yet to reach
+	hasExactTimeout  bool // one has shown its candidate, or is marked as a pre-vote
 	highestTerm      uint64
 	votedIn          uint64            // the highest term with a vote for another server
 	askedForVote     string            // the server of the last handler of such a request
@@ -52,6 +53,9 @@ func (r *reader) survey(l *line, text []byte) {
 	}
 	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
 	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
+	if l.hasOnlyLabel("Timeout") && (l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()) {
+		o.hasExactTimeout = true
+	}
 	lacksCandidate, precedesElection := o.followElections(l)
 	lacksVotes := !r.in.IsMember && o.followVotes(l) // the votes may be in other files
 	isWholeRun := o.isWholeRun || r.in.Groups.WholeRun
@@ -72,8 +76,9 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 	staysFollower := l.role == spec.Follower && l.hasOnlyLabel("Timeout")
 	raisesTerm := term > max(o.highestTerm, 1) // a cluster may start in term 1
 	delete(o.announced, server)
-	isFirstFollower := term > o.highestTerm && l.role == spec.Follower && l.isAction // a live input must not accuse it before its vote arrives
-	followsAnnouncer := isFirstFollower && slices.Contains(slices.Collect(maps.Values(o.announced)), term)
+	stepsDown := l.isAction && (l.hasOnlyLabel("UpdateTerm") || l.hasOnlyLabel("BecomeFollower"))
+	beginsTerm := stepsDown && term > o.highestTerm && !o.hasExactTimeout // a live input must not accuse it before its vote arrives
+	followsAnnouncer := beginsTerm && slices.Contains(slices.Collect(maps.Values(o.announced)), term)
 	o.highestTerm = max(o.highestTerm, term)
 	next, isForAnnouncer := o.announced[l.text(keyVote)]
 	if staysFollower {
