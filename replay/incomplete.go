@@ -135,7 +135,7 @@ func (t *trial) doubtOldState(f *Finding) {
 }
 
 // doubtOpenVotes doubts a win that may lack only the votes of handlers which log on entry. Such a program hides its copies too, so the
-// majorities of its commits are doubted from then on. Before that, only those are that need the copies of such handlers.
+// majorities of its commits are doubted from then on. Before that, only those that need a hidden copy are.
 func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 	isOpenWin := f.Rule == spec.ElectionQuorum && hidden.BasisOf(a) == hidden.OpenVotes
 	t.mayLogOnEntry = t.mayLogOnEntry || isOpenWin

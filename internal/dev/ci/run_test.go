@@ -15,7 +15,7 @@ import (
 )
 
 // notChecks are the targets of the Makefile that build, measure or rewrite something, or only repeat other checks.
-var notChecks = strings.Fields("help help-all quick build ci docs golden faults screenshots bench bench-ask hunt-yield")
+var notChecks = strings.Fields("help help-all quick build ci docs golden profile faults screenshots bench bench-ask hunt-yield")
 
 // runAsModule gives the nested module of each target that .ci/run vets and tests without make.
 var runAsModule = map[string]string{
