@@ -226,10 +226,10 @@ soak-joined:
 # Functions begin on a cache line. Otherwise the speed of gjson changes by a tenth with the size of the code before it.
 BENCH = go run -ldflags=-funcalign=64 ./internal/dev/bench
 
-GUARD ?=
 profile: build ## record the CPU profile by which Go optimizes the program; RECORDINGS=DIR adds the long traces
 	go run -trimpath ./internal/dev/bench -profile
 
+GUARD ?=
 bench-guard: build ## fail if a row of the benchmark is slower by half than in the last release; GUARD='-release 90093004 -rounds 15 -rows etcd'
 	$(BENCH) -guard $(GUARD)
 
