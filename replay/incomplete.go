@@ -109,7 +109,7 @@ func (t *trial) guessesOfWholeRun() assume.List {
 		name := t.group.NameOf(t.beginning.late)
 		return assume.LocalGuess(assume.InOrder, "the recording has the first steps of server "+name,
 			"the states of "+name+` begin late; record them from its first start, and append after a restart, or else leave out "wholeRun"`)
-	case t.group.OfStates && t.lines.hasNumberGap:
+	case t.lines.hasGuessedNumbers() && t.lines.hasNumberGap:
 		return assume.LocalGuess(assume.InOrder, `the gaps in "seq" hold no step`,
 			`a line that is missing by its "seq" explains it; if that key does not number the lines, call it "_seq"`)
 	}
@@ -140,7 +140,12 @@ func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 	isOpenWin := f.Rule == spec.ElectionQuorum && hidden.BasisOf(a) == hidden.OpenVotes
 	t.mayLogOnEntry = t.mayLogOnEntry || isOpenWin
 	mayHideCopies := t.mayLogOnEntry || conventions.IsOpenCommit(&t.group.Recording, uint64(a.Ref))
-	if isOpenWin || mayHideCopies && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule) {
+	needsHiddenCopies := mayHideCopies && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule)
+	showsNoCopy := conventions.HasHiddenCopy(&t.group.Recording) && !t.showsFollowerLogs()
+	switch {
+	case showsNoCopy && (needsHiddenCopies || f.Rule == spec.UpToDate):
+		f.Doubt(`the followers have stored entries that no line shows; log "success" or the end of the log beside each request that they handle`)
+	case isOpenWin, needsHiddenCopies:
 		f.Doubt("the handlers log their states before their steps; write each line after its step")
 	}
 }

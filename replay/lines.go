@@ -117,7 +117,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 		replay = true
 	case a.Flags&spec.ClockSeq != 0:
 		replay = l.checkTime(w, a)
-	case l.group.OfStates:
+	case l.hasGuessedNumbers():
 		replay = l.checkNumberOfState(w, a)
 	default:
 		replay = l.checkNumber(w, a)

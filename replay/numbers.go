@@ -27,7 +27,7 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
-		if l.group.OfStates { // its reader has ruled out a second server of that name, and a new count
+		if l.hasGuessedNumbers() { // its reader has ruled out a second server of that name, and a new count
 			return false
 		}
 		l.noteLate(w, a.Seq)
@@ -45,6 +45,9 @@ func (l *lines) checkNumber(w *writer, a *spec.Action) bool {
 	w.seq = a.Seq
 	return true
 }
+
+// hasGuessedNumbers reports whether the lines are states, alone or beside their events.
+func (l *lines) hasGuessedNumbers() bool { return l.group.OfStates || l.group.Plain }
 
 // checkNumberOfState is [lines.checkNumber] for a state, whose reader has seen to restarts and copies. That reader only guesses
 // that the numbers are those of lines, so the action says nothing of a gap, and the first reading goes on checking all.

@@ -2,6 +2,7 @@ package recording
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -35,28 +36,23 @@ func nativePath(line gjson.Result) string {
 	return ""
 }
 
-// areNestedEvents reports whether some first lines have an event, and nothing that only a native action has. beginsFlat says that a flat event
-// is among them. The file of one server stays native, since those of the others may show no message, and all need one reader.
-func areNestedEvents(head [][]byte, beginsFlat bool) bool {
-	hasEvent, servers := beginsFlat, map[string]bool{}
-	for _, text := range head {
-		line := gjson.ParseBytes(text)
-		if line.Get("message.term").Exists() || nativePath(line) != "" {
-			return false
-		}
-		hasEvent = hasEvent || isNestedEvent(line) || line.Get("after.log").Exists() // no native action has a whole log
-		servers[line.Get("server").Raw] = true
-	}
-	delete(servers, "")
-	return hasEvent && len(servers) > 1
+func isOnlyNative(text []byte) bool {
+	line := gjson.ParseBytes(text)
+	return line.Get("message.term").Exists() || nativePath(line) != ""
+}
+
+func isOnlyNestedEvent(text []byte) bool {
+	line := gjson.ParseBytes(text)
+	return isNestedEvent(line) || line.Get("after.log").Exists() // no native action has a whole log
 }
 
 // isWholeRun reports whether the flags or a header declare one.
-func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
-
-func (r *reader) readsNestedEvents() bool {
-	return r.hasNestedEvents && !r.in.IsMember && r.isWholeRun()
+// A scout is older than the flags.
+func (r *reader) isWholeRun() bool {
+	return r.in.Headers.Common.WholeRun || cmp.Or(r.scouted, r.in.Groups).WholeRun
 }
+
+func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWholeRun() }
 
 // doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
 func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {

@@ -10,7 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
-	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
@@ -25,17 +24,16 @@ const openingStates = 64
 
 // opening is what those states have shown.
 type opening struct {
-	isOpen           bool // false after them, and in the saved state of an earlier release
-	hasContradiction bool // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
-	lacksEffect      bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
-	isWholeRun       bool // by a header, which the reader may have yet to reach
-	hasExactTimeout  bool // one has shown its candidate, or is marked as a pre-vote
-	highestTerm      uint64
-	votedIn          uint64            // the highest term with a vote for another server
-	askedForVote     string            // the server of the last handler of such a request
-	announced        map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
-	config           string
-	lines            []keptLine
+	isOpen             bool // false after them, and in the saved state of an earlier release
+	hasContradiction   bool // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
+	lacksEffect        bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
+	isWholeRun         bool // by a header, which the reader may have yet to reach
+	hasExactTimeout    bool // one has shown its candidate, or is marked as a pre-vote
+	hasFollowerTimeout bool // one has shown a follower, beside "currentTerm"
+	highestTerm        uint64
+	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
+	config             string
+	lines              []keptLine
 }
 
 type keptLine struct {
@@ -47,7 +45,7 @@ type keptLine struct {
 func (r *reader) survey(l *line, text []byte) {
 	r.noteRecording(l, text)
 	o := &r.opening
-	o.isWholeRun = o.isWholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
+	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
 	if !o.isOpen || l.shape != ofState {
 		return
 	}
@@ -57,14 +55,12 @@ func (r *reader) survey(l *line, text []byte) {
 		o.hasExactTimeout = true
 	}
 	lacksCandidate, precedesElection := o.followElections(l)
-	lacksVotes := !r.in.IsMember && o.followVotes(l) // the votes may be in other files
-	isWholeRun := o.isWholeRun || r.in.Groups.WholeRun
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
-	case precedesElection && isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
+	case precedesElection && o.isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case l.isAction && !l.isEvent && isWholeRun && (lacksCandidate || lacksVotes || r.events.ContradictsAnswer(text)):
+	case l.isAction && !l.isEvent && o.isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
 	}
 }
@@ -82,25 +78,13 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 	o.highestTerm = max(o.highestTerm, term)
 	next, isForAnnouncer := o.announced[l.text(keyVote)]
 	if staysFollower {
+		o.hasFollowerTimeout = o.hasFollowerTimeout || l.hasOwnTerm
 		if o.announced == nil {
 			o.announced = make(map[string]uint64)
 		}
 		o.announced[strings.Clone(server)] = term + 1
 	}
 	return staysFollower && raisesTerm, isForAnnouncer && term == next || followsAnnouncer
-}
-
-// followVotes takes a state, and reports whether it is that of a win for which no state has shown a vote, although another server has handled a
-// request. That handler may log on entry.
-func (o *opening) followVotes(l *line) (lacksVotes bool) {
-	term, server, vote := l.numbers[keyTerm], l.text(keyServer), l.text(keyVote)
-	if l.has(keyVote) && l.hasOnlyLabel("HandleRequestVoteRequest") {
-		o.askedForVote = strings.Clone(server)
-	}
-	if vote != server && !plain.IsNobody(vote) {
-		o.votedIn = max(o.votedIn, term)
-	}
-	return cmp.Or(o.askedForVote, server) != server && o.votedIn < term && l.hasOnlyLabel("BecomeLeader")
 }
 
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.
@@ -115,7 +99,8 @@ func (r *reader) LookAhead(head [][]byte) {
 		}
 		r.survey(&l, text)
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
-			r.hasNestedEvents = l.shape == ofAction && areNestedEvents(head, hasEvent[ofAction])
+			r.mayBeNestedEvents = l.shape == ofAction && !slices.ContainsFunc(head, isOnlyNative)
+			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent))
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
@@ -157,6 +142,9 @@ func (r *reader) noteEvent(s shape) {
 		return
 	}
 	r.areEvents[ofAction] = true
+	if r.heads != nil {
+		r.heads.StatesAreEvents = true
+	}
 	o := r.opening
 	r.opening = opening{}
 	if r.seen[ofEvent] || r.in.IsMember { // that reader may have had later lines

@@ -39,8 +39,9 @@ func (r *reader) shapeOf(l *line) shape {
 // isEvent reports whether a line shows that those of its shape are events. The reader of states would drop the entry of an action, and miss the
 // steps of the actions without a whole state. But only that reader knows a bootstrapped log, and it keeps an input once the opening is over.
 func (r *reader) isEvent(l *line) bool {
-	saysMore := l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction]
-	return l.isEvent || l.isAction && saysMore && !r.beginsWithLog && r.opening.isOpen
+	saysMore := l.isAction && (l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction])
+	isExact := l.isStepOfSpec && r.opening.isWholeRun
+	return l.isEvent || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
 }
 
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
@@ -50,13 +51,13 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
 		p.hasOwnEnd = object.Get("ownLastIndex").Exists()
-		mayBeAction := object.Get("action").Exists() && (p.paths[keyTerm] == "currentTerm" || object.Get("index").Exists())
+		mayBeAction := p.paths[keyTerm] == "currentTerm" || object.Get("action").Exists() && object.Get("index").Exists()
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}
 		s := p.spell(object)
 		p.titles = append(p.titles, s.TitlePaths...)
-		p.isAction = s.IsAction && !p.has(keySeq) // only the reader of states skips a line that is shipped twice
+		p.isAction, p.isStepOfSpec = s.IsAction, s.IsStepOfSpec
 		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
@@ -91,10 +92,13 @@ func (r *reader) noteRecording(l *line, text []byte) {
 		r.keepsStates = gjson.GetBytes(text, "conventions.inOrder").Bool()
 	case l.shape != ofState:
 		r.keepsStates, r.hasMarker = l.isOnlyOfCalls(text), r.hasMarker || l.shape == ofCall
-	case l.hasKeysOfRecording(), l.hasUnnamedStep(), r.hasMarker && l.hasTermOfState():
+	case l.hasKeysOfRecording(), r.hasMarker && l.hasTermOfState():
 		r.keepsStates = true
+	case l.hasUnnamedStep():
+		r.keepsStates, r.keepsByLabels = true, true
 	case l.role == spec.Candidate && !r.hasCandidate: // later ones may have any label, such as "Tick"
 		r.hasCandidate, r.keepsStates = true, !slices.ContainsFunc(l.labels[:], namesStep)
+		r.keepsByLabels = r.keepsStates
 	}
 }
 
@@ -110,7 +114,7 @@ func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != 
 func (l *line) hasKeysOfRecording() bool {
 	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
 	hasLogOfState := !l.hasOwnEnd && (l.has(keySnapshotIndex) || l.documented.has(keyLastIndex) && !l.has(keyLog))
-	return l.keys&sure != 0 || l.hasTermOfState() && (l.has(keySeq) || hasLogOfState)
+	return l.keys&sure != 0 || l.hasTermOfState() && hasLogOfState
 }
 
 func (l *line) hasTermOfState() bool { return l.documented.has(keyTerm) && !l.hasOwnTerm }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -118,6 +119,42 @@ func (r *stateReader) readSeq() (isCopy bool) {
 	r.s.numbered.add(line)
 	r.a.Seq, r.a.Flags = max(seq, 1), r.a.Flags|flags
 	return false
+}
+
+// numberedEvent reads an event. Its "seq" counts as that of a state does, while all events have both. A number that only some of them
+// have may as well be that of a message.
+func (r *reader) numberedEvent(l *line, rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	if r.lacksNumbers || !l.has(keySeq) {
+		out := r.event(rec, a)
+		r.lacksNumbers = r.lacksNumbers || out.Verdict == adapters.Checked
+		return out
+	}
+	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
+	place := spec.Action{Group: g.Index, Server: g.Server(jsonline.Bytes(r.renamed(l.text(keyServer))))}
+	sr := stateReader{reader: r, line: l, g: g, s: g.server(place.Server), a: &place}
+	sr.restarts = sr.isMarkedAsRestart()
+	if sr.readSeq() {
+		return sr.skipCopy(a)
+	}
+	out := r.event(rec, a)
+	for own := a; own != nil && out.Verdict == adapters.Checked; own = own.Then { // the line may first show what another server has done
+		if own.Server == place.Server {
+			own.Seq, own.Flags = place.Seq, own.Flags|place.Flags
+			break
+		}
+	}
+	return out
+}
+
+// skipCopy makes a the action of a line that is a copy. If that has a number, the replay reports it.
+func (r *stateReader) skipCopy(a *spec.Action) adapters.Outcome {
+	r.readTime(r.text(keyTime)) // or the merge would hold up the file for any other date on the line
+	if r.a.Seq == 0 {
+		a.Reset()
+		return repeatedLine
+	}
+	a.Group, a.Server, a.Seq = r.a.Group, r.a.Server, r.a.Seq
+	return adapters.Outcome{}
 }
 
 // isOverflow reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of a byte, or of more bits or

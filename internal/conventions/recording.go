@@ -23,7 +23,7 @@ type Recording struct {
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
 
-	hasWholeStates, logsFollowWrites bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 }
@@ -85,6 +85,12 @@ func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
 
 // NoteOpenCommit notes that the commit on the current line may have copies whose handlers have logged their states before they wrote them.
 func NoteOpenCommit(r *Recording, line uint64) { r.openCommit = line }
+
+// NoteHiddenCopy notes a line that handles a leader's request, and shows neither the answer nor the log.
+func NoteHiddenCopy(r *Recording) { r.hasHiddenCopy = true }
+
+// HasHiddenCopy reports whether [NoteHiddenCopy] was called.
+func HasHiddenCopy(r *Recording) bool { return r.hasHiddenCopy }
 
 // IsOpenCommit reports whether a line has such a commit.
 func IsOpenCommit(r *Recording, line uint64) bool { return r.openCommit == line && line != 0 }

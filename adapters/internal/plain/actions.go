@@ -29,6 +29,13 @@ func (l *line) namesAction() bool {
 	return isDocumented && !l.isMapped && l.title[0] <= 'Z'
 }
 
+// namesStepOfSpec reports whether that action handles a request, or is VoteAccepted. Other names, such as Timeout, BecomeLeader or
+// RequestVote, are common as labels of a program's own functions, which need not take that step.
+func (l *line) namesStepOfSpec() bool {
+	e := l.event
+	return l.namesAction() && (e.OfSpec && e.Receives && !e.Response || l.grantsVote() && !e.HasDirection())
+}
+
 // hasKeysOfAction reports whether the event and the term have the manual's keys, whatever that event is.
 func (l *line) hasKeysOfAction() bool {
 	return slices.Contains(l.titlePaths, "action") && l.paths[names.OwnTerm] == "currentTerm"
@@ -105,9 +112,33 @@ func (d *decoder) testNewTerm() {
 	case sender.hasTerm && d.knowsOrder() && max(sender.term, sender.heard) < s.term:
 		d.raise("unsent term", fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
-		d.raise("kept vote", fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
+		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
 	}
 }
+
+func keptVote(voter string, term uint64, candidate string) string {
+	return fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", voter, term, candidate)
+}
+
+// testTermHasElection doubts a line that follows a term in which nobody has campaigned, and hides its message. The machine would assume one.
+func (d *decoder) testTermHasElection() {
+	l, e, term := d.l, d.l.event, d.l.number[names.OwnTerm]
+	if term <= max(d.shared().highestTerm, 1) || l.has(names.MessageTerm) || l.role > spec.Follower || !d.isAction() {
+		return
+	}
+	follows := l.stepsDown() || e.Receives && !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
+	showsElections := d.c.Counted && d.shared().campaigns && d.c.isReadFromStart
+	mayBeAnnounced := term <= d.latestElectionOf(spec.Nil) || d.c.timeoutPrecedes && term == d.shared().highestTerm+1
+	if follows && showsElections && !mayBeAnnounced {
+		d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))
+	}
+}
+
+// electionOf names that doubt.
+func electionOf(term uint64) string { return fmt.Sprint("election of term ", term) }
+
+// settleTerm takes a candidate or a leader. The line of its election may be a late one.
+func (d *decoder) settleTerm() { conventions.Settle(&d.c.Recording, electionOf(d.s.term)) }
 
 // awaitAction doubts a step in a role that no line has given its server, if the action that gives it has lines elsewhere.
 func (d *decoder) awaitAction(action string) {
@@ -132,6 +163,16 @@ func (d *decoder) testCommitter(c spec.State) {
 	}
 	if hasRestarted && d.isAction() && c.CommitIndex > readBack {
 		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
+	}
+}
+
+// testRecount doubts a leader that lowers its commit index, if no answer has shown its matchIndex. The machine would take any of them for a late one.
+func (d *decoder) testRecount(c spec.State) {
+	s := d.s
+	falls := has(&c, spec.HasCommit) && c.CommitIndex < s.commit && s.commitTerm == c.CurrentTerm && s.leads(c.CurrentTerm)
+	if falls && d.isAction() && !d.holds(conventions.Acks) && !d.allowsFallingCommits() {
+		d.raise("falling commit", fmt.Sprintf(`the commit index of leader %s falls, and no line shows a late answer; log "matchIndex", or allow it with commitMayFall`,
+			d.c.NameOf(s.id)))
 	}
 }
 

@@ -276,6 +276,7 @@ func (d *decoder) beginElection(s *server, isProven bool) {
 	if isProven && s.timeouts.mayHaveBegun {
 		d.useOf(s.stoodBy).announces = spec.Holds
 		d.reopenOwnVote()
+		d.forgetFirstElection()
 	}
 	var flags spec.ActionFlags
 	if !isProven && (s.timeouts.mayPreVote || s.timeouts.mayHaveBegun || d.c.hasPreVotes) {

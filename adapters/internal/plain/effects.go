@@ -140,6 +140,28 @@ func (d *decoder) followOldVote(x exchange, c *spec.State) {
 	}
 }
 
+// keepsOldVote reads the vote in the whole state c of an UpdateTerm without a message. It reports whether that is the vote of the last term,
+// although an earlier line of that action has shown it cleared.
+func (d *decoder) keepsOldVote(c spec.State) bool {
+	s, u := d.s, d.use
+	if !d.isAction() || !d.isRecorded() || !has(&c, spec.HasVote) || c.CurrentTerm <= s.term || cmp.Or(s.vote, s.id) == s.id {
+		return false
+	}
+	switch {
+	case c.VotedFor == spec.Nil:
+		u.showsAfter |= spec.HasVote &^ u.showsBefore
+	case c.VotedFor != s.vote:
+	case u.showsAfter&spec.HasVote != 0:
+		return true
+	case u.showsBefore&spec.HasVote == 0: // the line may stand in the middle of its step; see [decoder.confirmEffect]
+		u.showsBefore |= spec.HasVote
+		c.Has, d.hasEarlyValues = spec.HasVote, true
+		s.early = earlyValues{State: c, title: d.l.title}
+		d.raise(d.l.title, keptVote(d.c.NameOf(s.id), c.CurrentTerm, d.c.NameOf(s.vote)))
+	}
+	return false
+}
+
 // followsStep reports whether the state c cannot be from before the step of its line.
 func (d *decoder) followsStep(c spec.State) bool {
 	switch {

@@ -67,7 +67,8 @@ func (d *decoder) showsElectionInTerm1() bool {
 		return false
 	case l.role == spec.Leader, e.Step == names.BecomeLeader, e.Step == names.ClientRequest:
 		return true
-	case e.Step == names.UpdateTerm, e.Receives && l.result == spec.Unknown: // its own term may be from before the message
+	case e.Step == names.UpdateTerm, e.Receives && l.result == spec.Unknown, // its own term may be from before the message
+		e.Receives && !e.Response && d.c.WholeRun && asker.firstStood > 1: // whose sender has not campaigned in term 1
 		return d.termIsSure()
 	}
 	return e.IsMessage() && !(e.Response && l.result == spec.Fails) // that may refuse a pre-vote
@@ -83,6 +84,15 @@ func (d *decoder) testOneHabit(c spec.State) {
 
 func (d *decoder) doubtFirstTimeout(sign string) {
 	d.raise("first term", fmt.Sprintf("%s, so %s shows the new term; then an earlier one has kept its term, or has no line", sign, d.c.first.title))
+}
+
+// forgetFirstElection takes a sign that Timeout comes before the new term. Nobody has then campaigned in term 1 of a whole run.
+func (d *decoder) forgetFirstElection() {
+	for _, s := range d.c.servers {
+		if s.firstStood == 1 && d.c.WholeRun {
+			s.firstStood = 0
+		}
+	}
 }
 
 // reopenOwnVote takes back what the first Timeout has said about a candidate's vote, if it turns out to have been no election.

@@ -19,7 +19,8 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	s := d.s
 	hasNoNewEntry := c.LastIndex <= max(s.end, s.unwritten.last.Index)
 	followsEarlyHandler := (d.c.earlyHandler != "" || d.c.logsEarly) && s.followed == s.term // whose write this line is the first to show
-	return hasNoNewEntry || followsEarlyHandler || d.isOfRecording() && d.mayHaveReceived(c)
+	mayBeMereLabel := d.isOfRecording() && (d.l.hasWholeState() || !d.c.WholeRun)
+	return hasNoNewEntry || followsEarlyHandler || mayBeMereLabel && d.mayHaveReceived(c)
 }
 
 // mayHaveReceived reports whether the new last entry in c may have come from a leader.

@@ -37,9 +37,13 @@ func (s *server) latestElection() uint64 {
 // in the term on that line is taken to be for its latest election.
 func (d *decoder) doubtHiddenRequest(x exchange) {
 	h, c := &d.s.handler, &d.s.handler.state
+	lastTerm := c.LastTerm
+	if x.request == spec.AppendEntriesRequest { // beside a vote, the bare key may be the candidate's
+		lastTerm = max(lastTerm, d.l.number[names.LastTerm])
+	}
 	switch {
 	case !h.isSet, !h.hidesRequest, x.result == spec.Fails:
-	case d.use.showsAfter&termOrVote != 0, c.LastTerm > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
+	case d.use.showsAfter&termOrVote != 0, lastTerm > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
 	case x.result == spec.Unknown, x.peer == nil:
 		hidesGrant := h.mayHideVote && x.result == spec.Holds && has(&c.State, spec.HasVote) && d.isElectionAhead()
 		if d.c.logsOnEntry || d.c.logsEarly || hidesGrant {

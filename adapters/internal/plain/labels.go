@@ -32,14 +32,25 @@ func (d *decoder) hasMereLabel() bool {
 	switch {
 	case !d.isLabelled():
 		return false
-	case e.IsMessage(): // every server may have a timer of that name
-		return e.Step == names.Heartbeat && !l.hasPeer() && l.role != spec.Leader
+	case e.Step == names.Heartbeat: // every server may have a timer of that name
+		return !l.hasPeer() && l.role != spec.Leader
+	case e.IsMessage():
+		return d.mayNameHandler()
 	case e.Step == names.Recover: // in another role, it has only been paused
 		return l.role != spec.Follower || e.Certainty == names.Likely
 	case e.Step.Topic() == names.OfState:
 		return !l.hasAny(names.EntryTerm, names.Entries)
 	}
 	return e.Step.Topic() == names.NoTopic || e.Certainty == names.Likely
+}
+
+// mayNameHandler reports whether the line has only the name of a request, beside a role that cannot send it. Many programs give that name
+// to its handler, but not if they have raft.tla's name for one.
+func (d *decoder) mayNameHandler() bool {
+	l, e := d.l, d.l.event
+	cannotSend := e.Step == names.RequestVote && l.role != spec.Candidate || e.Step == names.AppendEntries && l.role != spec.Leader
+	hasOnlyName := !e.Receives && !e.Response && !l.pre && !l.hasPeer() && !l.has(names.MessageTerm)
+	return cannotSend && hasOnlyName && !d.hasHandlers
 }
 
 // observeLabelled reads the state c beside such a label, and still allows for what the label suggests.

@@ -77,6 +77,9 @@ func (d *decoder) enterHandler() {
 	if isFirst := s.handler.state.Has == 0; isFirst && hidesVote && hasNewVote { // no other step can have cast it
 		d.use.showsAfter |= spec.HasVote
 	}
+	if hides && !hidesVote && !s.hasTerm && c.CurrentTerm > 1 { // nor brought that term
+		d.use.showsAfter |= spec.HasTerm
+	}
 	s.handler = enteredHandler{
 		isSet: true, state: c, hidesRequest: hides, mayHideVote: hidesVote && c.CurrentTerm == s.term && c.VotedFor == s.vote,
 		hasNewVote: hasNewVote, showsAfter: d.use.showsAfter&termOrVote != 0,

@@ -15,23 +15,29 @@ import (
 type openCopy struct {
 	term, reach uint64 // the highest term and index that the request can have
 	isLast      bool   // no later line shows its effect
+	isHidden    bool   // nor need one, since its line has neither an answer nor a log
 }
 
 // followOpenCopy takes each line of a whole run once its steps are made. commit is the index of its server before the line.
 func (d *decoder) followOpenCopy(commit uint64) {
 	l, s, e := d.l, d.s, d.l.event
 	mayPrecedeSteps := d.c.earlyHandler != "" || !d.c.showsVotesInTime
-	if !mayPrecedeSteps || !d.isAction() || conventions.LogsFollowWrites(&d.c.Recording) {
+	lacksCopies := !d.holds(conventions.FollowerLogs) && !d.holds(conventions.Acks)
+	if !mayPrecedeSteps && !lacksCopies || !d.isAction() || conventions.LogsFollowWrites(&d.c.Recording) {
 		return
 	}
 	mayTakeEntries := e.Step == names.AppendEntries && e.Receives && !e.Response && l.result != spec.Fails
 	switch {
-	case mayTakeEntries && !d.use.followsWrite() && !l.isAfterStep():
+	case mayTakeEntries && lacksCopies && l.result == spec.Unknown && !d.showsLogEnd():
+		d.noteOpenCopy()
+		s.openCopy.isHidden = true
+		conventions.NoteHiddenCopy(&d.c.Recording)
+	case mayTakeEntries && mayPrecedeSteps && !d.use.followsWrite() && !l.isAfterStep():
 		d.noteOpenCopy()
 	case !l.stepsDown(): // a handler may log that before it writes
 		s.openCopy.isLast = false
 	}
-	if s.commit > commit && s.leads(s.term) && d.mayHaveCopies() {
+	if s.commit > commit && s.leads(s.term) && d.mayHaveCopies(lacksCopies) {
 		conventions.NoteOpenCommit(&d.c.Recording, uint64(d.rec.Ref))
 	}
 }
@@ -42,7 +48,7 @@ func (d *decoder) noteOpenCopy() {
 	open.isLast = false
 	for _, leader := range d.c.servers {
 		if leader.led >= max(d.s.term, open.term, 1) && cmp.Or(sender, leader.id) == leader.id {
-			*open = openCopy{leader.led, d.highestOffer(leader), true}
+			*open = openCopy{term: leader.led, reach: d.highestOffer(leader), isLast: true}
 		}
 	}
 	if d.l.has(names.PrevIndex) && d.l.hasAny(names.Entries, names.Count) {
@@ -50,13 +56,13 @@ func (d *decoder) noteOpenCopy() {
 	}
 }
 
-// mayHaveCopies reports whether a majority may have taken what the current server has committed.
-func (d *decoder) mayHaveCopies() bool {
+// mayHaveCopies reports whether a majority may have taken what the current server has committed. lacksCopies says that no line has shown a follower's.
+func (d *decoder) mayHaveCopies(lacksCopies bool) bool {
 	leader, config := d.s, d.c.ConfigOf(d.c.Voters)
 	possible := spec.SetOf(leader.id)
 	for _, s := range d.c.servers {
 		open := s.openCopy
-		if open.term >= leader.term && (open.isLast && open.reach >= leader.commit || s.end >= leader.commit) {
+		if open.term >= leader.term && (open.isLast && open.reach >= leader.commit || open.isHidden && lacksCopies || s.end >= leader.commit) {
 			possible.Add(s.id)
 		}
 	}

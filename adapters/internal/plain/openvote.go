@@ -47,9 +47,10 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	peer, handles := d.named(names.From), e.Receives && !e.Response
 	asked := cmp.Or(l.number[names.MessageTerm], d.latestElectionOf(peer.id))
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
-	mayBeOfLast := handles && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
+	mayBeOfLast := (e.Receives || e.Sends && !e.Response) && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
 	d.c.showsVotesInTime = hasVoted && !mayBeOfLast
-	followsStep := l.isAfterStep() || l.recordedTerm() > max(term, last.term) && !last.hasSteppedDown // on entry, only an earlier line explains a new term
+	hasNewTerm := l.recordedTerm() > max(term, last.term, min(asked-1, 1)) // if the request is of a later one, the server may start in term 1
+	followsStep := l.isAfterStep() || hasNewTerm && !last.hasSteppedDown   // on entry, only an earlier line explains a new term
 	switch {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
@@ -110,5 +111,6 @@ func (d *decoder) testOpenWin() {
 func (s *server) mayHaveGranted(candidate *server, term uint64) bool {
 	isFree := s.term < term || s.term == term && s.vote == spec.Nil
 	isAsked := s.openVote.term >= term && cmp.Or(s.openVote.asker, candidate.id) == candidate.id
-	return isAsked && isFree && !candidate.isBehind(spec.Entry{Index: s.end, Term: s.endTerm})
+	mayBeUpToDate := candidate.openCopy.isHidden || !candidate.isBehind(spec.Entry{Index: s.end, Term: s.endTerm})
+	return isAsked && isFree && mayBeUpToDate
 }

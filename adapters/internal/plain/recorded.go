@@ -20,6 +20,11 @@ func (l *line) hasWholeState() bool {
 	return l.paths[names.Log] != "" || l.hasNullLog || hasEnd
 }
 
+// isRecordedAction reports whether a line has such a state beside an action.
+func (l *line) isRecordedAction() bool {
+	return l.hasWholeState() && (l.namesAction() || l.hasKeysOfAction())
+}
+
 // isRecorded reports whether the current line is an event that makes that promise.
 func (d *decoder) isRecorded() bool { return !d.c.Epochs && d.isLabelled() }
 
@@ -146,6 +151,7 @@ func (d *decoder) followRecordedState() {
 		d.testOwnEntries()
 	}
 	d.testLeadersEntries()
+	d.followNewestEntry(was)
 	d.followUnprovenCommit(was)
 	d.followUnfinished(was)
 	d.followRecordedVote(was.vote)
@@ -168,6 +174,9 @@ func (d *decoder) followRecordedState() {
 // followRecordedVote adds that a new vote is on disk.
 func (d *decoder) followRecordedVote(was spec.ID) {
 	s, c := d.s, d.recordedVote()
+	if s.early.Has == spec.HasVote && !s.early.ofHandler { // the step of a grant does not have this state
+		d.confirmEffect(c)
+	}
 	if c.CurrentTerm != s.term || c.VotedFor != s.vote || s.vote == spec.Nil {
 		return
 	}
@@ -184,7 +193,8 @@ func (d *decoder) followRecordedVote(was spec.ID) {
 func (d *decoder) testVoteHasCandidate(candidate *server) {
 	s := d.s
 	showsElections := d.c.WholeRun && d.c.Counted && d.c.isReadFromStart && !d.c.logsEarly
-	hasNotStood := candidate.stood < s.term && !candidate.timedOut || candidate.firstStood > s.term
+	hasSkippedTerm := candidate.firstStood > s.term || candidate.stoodBefore != 0 && candidate.stoodBefore < s.term && s.term < candidate.stood
+	hasNotStood := candidate.stood < s.term && !candidate.timedOut || hasSkippedTerm
 	if showsElections && candidate != s && hasNotStood {
 		d.raise(candidacy(candidate, s.term), fmt.Sprintf("%s votes for %s in term %d, in which no line shows it as a candidate",
 			d.c.NameOf(s.id), d.c.NameOf(candidate.id), s.term))
@@ -205,10 +215,14 @@ func (d *decoder) testFallingCommit(was recordedState) {
 	if d.l.event.Step.Topic() != names.OfProcess || d.use.showsAfter&spec.HasCommit != 0 { // otherwise it may show the state before the crash
 		s.keptCommit = commit
 	}
-	if falls && d.c.Complete && !s.hasMessages && !d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall {
+	if falls && d.c.Complete && !s.hasMessages && !d.allowsFallingCommits() {
 		d.raise("falling commit", fmt.Sprintf("the commit index of %s falls, and no line shows a late request; log the messages, or allow it with commitMayFall",
 			d.c.NameOf(s.id)))
 	}
+}
+
+func (d *decoder) allowsFallingCommits() bool {
+	return d.headerOf(d.l.text(names.Group)).Profile.CommitMayFall
 }
 
 // followHeldEntries doubts a log that has lost an acknowledged entry. The machine would assume that a request without a line has removed it.

@@ -242,7 +242,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.guesses = a.Guesses
 	}
 	if showsTermOfCampaign := entersTerm && s.stoodBlindly && s.role == spec.Candidate && c.CurrentTerm == s.term+1; showsTermOfCampaign {
-		s.stood = c.CurrentTerm
+		s.stoodBefore, s.stood = 0, c.CurrentTerm
 		d.noteCampaign(s, s.stood)
 	}
 	if entersTerm && (s.hasTerm || s.wasInTerm0) {
@@ -297,10 +297,12 @@ func (d *decoder) rememberRole(a *spec.Action) {
 	case spec.Leader:
 		s.led, s.firstOwn, s.skipped, d.c.elected = s.term, 0, "", true
 		s.inherited, s.timedOut = d.shared().committed, false
+		d.settleTerm()
 	case spec.Candidate:
 		conventions.Settle(&d.c.Recording, candidacy(s, s.term))
 		s.inPreVote, s.owesResign, s.firstStood = false, false, cmp.Or(s.firstStood, s.term)
-		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
+		d.settleTerm()
+		s.stoodBefore, s.stood, s.stoodGuesses, d.shared().campaigns = s.stood, s.term, a.Guesses, true
 		if !d.showsOwnValues() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
 		}

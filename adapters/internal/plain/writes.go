@@ -24,6 +24,8 @@ type writes struct {
 	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
 	arrivedIn    uint64 // the last term in which a leader has received its yes
 	endShownIn   uint64 // the last term in which a line has shown the end of the log
+
+	newest spec.Entry // no leader had a later entry at its last request
 }
 
 // accept takes the answer m to a request, which is the zero message if no line has shown all of it. end is that of the log.
@@ -151,6 +153,25 @@ func (d *decoder) followOffers(x exchange) {
 	}
 	if s.writes.offered = max(s.writes.offered, d.highestOffer(leader)); !leader.leads(d.messageTerm()) && x.result != spec.Fails {
 		s.writes.offered = spec.Any
+	}
+}
+
+// followNewestEntry is [decoder.followOffers] for a handler that may hide its request. It looks for an entry that no leader had at
+// the last such line. was is the whole state before this one.
+func (d *decoder) followNewestEntry(was recordedState) {
+	l, s, newest := d.l, d.s, &d.s.writes.newest
+	if l.event.Step != names.AppendEntries || !l.event.Receives || l.event.Response || l.result == spec.Fails || !d.isAction() {
+		return
+	}
+	isNewer := s.endTerm > newest.Term || s.endTerm == newest.Term && s.end > newest.Index
+	isFromLeader := (s.end != was.end || s.endTerm != was.endTerm) && s.led < s.endTerm && d.leaderOf(s.endTerm) != nil
+	hasOtherSource := was.hasLabel || was.isOutdated || s.writes.hasSnapshot || !d.c.isReadFromStart || !d.knowsOrder()
+	if isNewer && isFromLeader && !hasOtherSource {
+		conventions.NoteLogAfterWrite(&d.c.Recording)
+	}
+	*newest = spec.Entry{Term: d.shared().highestTerm, Index: spec.Any}
+	if leader := d.leaderOf(newest.Term); leader != nil {
+		newest.Index = d.highestOffer(leader)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -130,11 +131,11 @@ func (d *Driver) doubtRepeat(rec *ingest.Record, f *replay.Finding) {
 	d.repeats.suspectLast(rec.Ref, nearest, copies)
 }
 
-// mayBeResent reports whether the lines come from a topic, or are states, which a shipper may have collected. Any other file or
+// mayBeResent reports whether the lines come from a topic, or have whole states, which a shipper may have collected. Any other file or
 // pipe is what its program wrote.
 func (d *Driver) mayBeResent() bool {
 	groups := d.trace.Groups.List
-	return d.trace.resends != nil || len(groups) > 0 && groups[0].OfStates
+	return d.trace.resends != nil || len(groups) > 0 && (groups[0].OfStates || conventions.HasWholeStates(&groups[0].Recording))
 }
 
 const noneSentTwice = "no lines were sent twice"
