@@ -143,7 +143,7 @@ func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 	needsHiddenCopies := mayHideCopies && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule)
 	showsNoCopy := conventions.HasHiddenCopy(&t.group.Recording) && !t.showsFollowerLogs()
 	switch {
-	case showsNoCopy && (needsHiddenCopies || f.Rule == spec.UpToDate):
+	case showsNoCopy && (needsHiddenCopies || mayHideCopies && f.Rule == spec.UpToDate):
 		f.Doubt(`the followers have stored entries that no line shows; log "success" or the end of the log beside each request that they handle`)
 	case isOpenWin, needsHiddenCopies:
 		f.Doubt("the handlers log their states before their steps; write each line after its step")

@@ -69,10 +69,26 @@ func (m *Machine) heldBySender(msg *Message) uint64 {
 	}
 	follower := m.server(msg.From)
 	mayBeTruncated := follower.term.Lo.N > msg.Term && m.Lineage.hasTermAfter(msg.Term) // a later term alone removes no entry
-	if l, isKnown := follower.logs.one(); isKnown && !mayBeTruncated {
-		return l.End
+	l, isKnown := follower.logs.one()
+	if !isKnown || mayBeTruncated {
+		return Any
 	}
-	return Any
+	if last := m.lastTerm(l); last != 0 && last < msg.Term { // it has no entry of that leader
+		return min(l.End, m.inheritedEnd(m.server(msg.To), msg.Term))
+	}
+	return l.End
+}
+
+// inheritedEnd returns where the log of s ended when it won a term, or Any if it no longer leads that or the end is not known.
+func (m *Machine) inheritedEnd(s *server, term uint64) uint64 {
+	l, isKnown := s.logs.one()
+	switch own := m.firstIndexOfOwnTerm(s); {
+	case !s.leadsTerm(term), !isKnown:
+		return Any
+	case own != 0:
+		return own - 1
+	}
+	return l.End
 }
 
 // allowLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old

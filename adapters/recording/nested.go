@@ -2,7 +2,6 @@ package recording
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -47,12 +46,20 @@ func isOnlyNestedEvent(text []byte) bool {
 }
 
 // isWholeRun reports whether the flags or a header declare one.
-// A scout is older than the flags.
-func (r *reader) isWholeRun() bool {
-	return r.in.Headers.Common.WholeRun || cmp.Or(r.scouted, r.in.Groups).WholeRun
+func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
+
+// readsNestedEvents reports whether those lines are events. By itself, the file of one server stays native, as those of the others may.
+func (r *reader) readsNestedEvents() bool {
+	return r.hasNestedEvents && (r.heads != nil || r.hasSeveralServers) && r.isWholeRun()
 }
 
-func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWholeRun() }
+func namesSeveralServers(head [][]byte) bool {
+	servers := map[string]bool{"": true}
+	for _, text := range head {
+		servers[gjson.GetBytes(text, "server").Raw] = true
+	}
+	return len(servers) > 2
+}
 
 // doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
 func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {

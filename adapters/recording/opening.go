@@ -100,6 +100,7 @@ func (r *reader) LookAhead(head [][]byte) {
 		r.survey(&l, text)
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
 			r.mayBeNestedEvents = l.shape == ofAction && !slices.ContainsFunc(head, isOnlyNative)
+			r.hasSeveralServers = r.mayBeNestedEvents && namesSeveralServers(head)
 			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent))
 			break
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -132,10 +133,11 @@ func (r *reader) numberedEvent(l *line, rec *ingest.Record, a *spec.Action) adap
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
 	place := spec.Action{Group: g.Index, Server: g.Server(jsonline.Bytes(r.renamed(l.text(keyServer))))}
 	sr := stateReader{reader: r, line: l, g: g, s: g.server(place.Server), a: &place}
-	sr.restarts = sr.isMarkedAsRestart()
-	if sr.readSeq() {
+	sr.restarts = sr.s.restartsNext || *r.events.RestartsNext(g.Index, place.Server) || sr.isMarkedAsRestart()
+	if sr.repeatsLastEvent() || sr.readSeq() {
 		return sr.skipCopy(a)
 	}
+	sr.s.lastEvent = l.hashOfEvent()
 	out := r.event(rec, a)
 	for own := a; own != nil && out.Verdict == adapters.Checked; own = own.Then { // the line may first show what another server has done
 		if own.Server == place.Server {
@@ -146,6 +148,17 @@ func (r *reader) numberedEvent(l *line, rec *ingest.Record, a *spec.Action) adap
 	return out
 }
 
+// repeatsLastEvent reports whether a line has the number, the state and the label of its server's last one. Several messages may share those.
+func (r *stateReader) repeatsLastEvent() bool {
+	return r.hashOfEvent() == r.s.lastEvent && !slices.ContainsFunc(r.labels[:], namesMessage)
+}
+
+func (l *line) hashOfEvent() uint64 {
+	return l.hashOfValues() + l.hashOfRest() + adapters.Hash(strings.Join(l.labels[:], " "))
+}
+
+func namesMessage(label string) bool { return names.EventOf(label).IsMessage() }
+
 // skipCopy makes a the action of a line that is a copy. If that has a number, the replay reports it.
 func (r *stateReader) skipCopy(a *spec.Action) adapters.Outcome {
 	r.readTime(r.text(keyTime)) // or the merge would hold up the file for any other date on the line
@@ -155,6 +168,13 @@ func (r *stateReader) skipCopy(a *spec.Action) adapters.Outcome {
 	}
 	a.Group, a.Server, a.Seq = r.a.Group, r.a.Server, r.a.Seq
 	return adapters.Outcome{}
+}
+
+// noteUnnumbered takes each state. If a candidate or a leader lacks the "seq" that its earlier lines have had, that may be a message's.
+func (r *stateReader) noteUnnumbered() {
+	if !r.has(keySeq) && r.role > spec.Follower && len(r.s.numbered) > 0 {
+		r.g.counting.isOtherKind = true
+	}
 }
 
 // isOverflow reports whether a counter that falls from last to 0 has overflowed. It must have reached the end of a byte, or of more bits or

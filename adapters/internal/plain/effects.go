@@ -150,7 +150,7 @@ func (d *decoder) keepsOldVote(c spec.State) bool {
 	switch {
 	case c.VotedFor == spec.Nil:
 		u.showsAfter |= spec.HasVote &^ u.showsBefore
-	case c.VotedFor != s.vote:
+	case c.VotedFor != s.vote, d.c.serverOf(s.vote).latestElection() == c.CurrentTerm: // it may be a new vote
 	case u.showsAfter&spec.HasVote != 0:
 		return true
 	case u.showsBefore&spec.HasVote == 0: // the line may stand in the middle of its step; see [decoder.confirmEffect]

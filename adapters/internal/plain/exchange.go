@@ -119,7 +119,7 @@ func (d *decoder) asks(x exchange) bool {
 		return d.s.role != spec.Leader && (x.by != names.From || e.Response)
 	case isPlainRequest && (x.by == names.From || x.by == names.To):
 		return x.by == names.To
-	case x.by == x.keyOfAsker():
+	case x.by == x.keyOfAsker(), x.by == names.From && !e.Response && d.l.has(names.OfferedIndex) && d.isAction():
 		return false
 	}
 	return d.asksByRoles(x)

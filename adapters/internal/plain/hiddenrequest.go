@@ -38,7 +38,7 @@ func (s *server) latestElection() uint64 {
 func (d *decoder) doubtHiddenRequest(x exchange) {
 	h, c := &d.s.handler, &d.s.handler.state
 	lastTerm := c.LastTerm
-	if x.request == spec.AppendEntriesRequest { // beside a vote, the bare key may be the candidate's
+	if x.request == spec.AppendEntriesRequest && has(&c.State, spec.HasVote) { // otherwise the bare key may describe the request
 		lastTerm = max(lastTerm, d.l.number[names.LastTerm])
 	}
 	switch {

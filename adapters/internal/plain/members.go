@@ -20,6 +20,9 @@ func (d *decoder) Member(server string) {
 		d.joint.member = true
 	}
 	d.groups.Shared = d.joint
+	if d.firstLines != nil {
+		d.joint.heads.Lines, d.firstLines = append(d.joint.heads.Lines, d.firstLines), nil
+	}
 }
 
 // Scout returns a decoder of the same file that fills other groups. A merge reads ahead with it, to find the order of the lines.

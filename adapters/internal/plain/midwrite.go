@@ -150,7 +150,8 @@ func (d *decoder) dropsConflict(c spec.State) bool {
 		return s.conflictsAt(end+1, leader) && !s.conflictsAt(end, leader)
 	}
 	showsEarlyAppend := d.l.has(names.Log) && end == s.end // whose own line has had the list before it
-	isShorter := end < max(s.end, s.writes.reach) && !showsEarlyAppend
+	mayOnlyGrow := end > s.end && s.writes.reach == spec.Any
+	isShorter := end < max(s.end, s.writes.reach) && !showsEarlyAppend && !mayOnlyGrow
 	matchesLeader := s.endTerm == c.CurrentTerm || s.hasFrom(c.CurrentTerm, end+1)
 	last := max(s.writes.term, s.led)
 	hasSameSource := leader.hasFrom(last, end+1) && (s.led == last || s.hasFrom(last, end+1))

@@ -98,7 +98,7 @@ func (d *decoder) stepsDownWithin(h enteredHandler) bool {
 	case (hasNewTerm || hasYielded) && mayLag && !showsGrant && followsOwnStep: // but not the vote or the write
 		d.confirmEffect(shown.State)
 		return true
-	case shown != h.state, !d.c.timeoutPrecedes, d.c.showsAfter&termOrVote != 0:
+	case shown != h.state, !d.c.logsOnEntry && (!d.c.timeoutPrecedes || d.c.showsAfter&termOrVote != 0):
 	case hasNewTerm, hasYielded && mayLag:
 		return true
 	case h.mayHideVote && h.state.Role <= spec.Follower && s.role <= spec.Follower && d.isElectionAhead():

@@ -37,7 +37,8 @@ func (d *decoder) followOpenCopy(commit uint64) {
 	case !l.stepsDown(): // a handler may log that before it writes
 		s.openCopy.isLast = false
 	}
-	if s.commit > commit && s.leads(s.term) && d.mayHaveCopies(lacksCopies) {
+	votesByHiddenLog := lacksCopies && d.c.serverOf(s.vote).openCopy.isHidden && !l.has(names.OfferedIndex)
+	if votesByHiddenLog || s.commit > commit && s.leads(s.term) && d.mayHaveCopies(lacksCopies) {
 		conventions.NoteOpenCommit(&d.c.Recording, uint64(d.rec.Ref))
 	}
 }

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"strconv"
@@ -31,12 +32,19 @@ type writers struct {
 // Introduce implements [adapters.Introduced].
 func (d *decoder) Introduce(file string, head [][]byte) {
 	d.writers.file = file
+	hasState := false
 	for _, text := range head {
 		o := d.format.Parse(string(text))
 		if l := &o.Fields; o.Syntax == jsonline.Valid && (l.hasAny(names.Server, names.Members) || l.subject != "") {
 			d.writers.namesServers = true
 		}
+		hasState = hasState || o.Syntax == jsonline.Valid && o.Fields.hasWholeState()
 		o.Release()
+	}
+	if hasState && d.headers == nil {
+		for _, text := range head {
+			d.firstLines = append(d.firstLines, bytes.Clone(text))
+		}
 	}
 }
 

@@ -165,12 +165,13 @@ func (d *decoder) followNewestEntry(was recordedState) {
 	}
 	isNewer := s.endTerm > newest.Term || s.endTerm == newest.Term && s.end > newest.Index
 	isFromLeader := (s.end != was.end || s.endTerm != was.endTerm) && s.led < s.endTerm && d.leaderOf(s.endTerm) != nil
-	hasOtherSource := was.hasLabel || was.isOutdated || s.writes.hasSnapshot || !d.c.isReadFromStart || !d.knowsOrder()
+	hasOtherSource := d.c.earlyHandler != "" || was.hasLabel || was.isOutdated || s.writes.hasSnapshot || !d.c.isReadFromStart || !d.knowsOrder()
 	if isNewer && isFromLeader && !hasOtherSource {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
 	*newest = spec.Entry{Term: d.shared().highestTerm, Index: spec.Any}
-	if leader := d.leaderOf(newest.Term); leader != nil {
+	requests := d.uses["ClientRequest"]
+	if leader := d.leaderOf(newest.Term); leader != nil && requests != nil && requests.showsBefore == 0 { // otherwise its log may lack a batch
 		newest.Index = d.highestOffer(leader)
 	}
 }
