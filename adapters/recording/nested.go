@@ -50,7 +50,7 @@ func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in
 
 // readsNestedEvents reports whether those lines are events. By itself, the file of one server stays native, as those of the others may.
 func (r *reader) readsNestedEvents() bool {
-	return r.hasNestedEvents && (r.heads != nil || r.hasSeveralServers) && r.isWholeRun()
+	return r.hasNestedEvents && (r.in.IsMember || r.hasSeveralServers) && r.isWholeRun()
 }
 
 func namesSeveralServers(head [][]byte) bool {

@@ -6,7 +6,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -56,12 +58,24 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 			return false
 		}
 		s := p.spell(object)
+		if p.isTitledBySentence(s) {
+			p.sentence, p.hasOwnTerm = s.TitlePaths[0], object.Get("currentTerm").Exists()
+			return false
+		}
 		p.titles = append(p.titles, s.TitlePaths...)
 		p.isAction, p.isStepOfSpec = s.IsAction, s.IsStepOfSpec
 		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
 	return false
+}
+
+// isTitledBySentence reports whether a line has a logger's free text, which names no action. That need not be part of its template.
+func (p *parser) isTitledBySentence(s *plain.Spelling) bool {
+	isTitle := func(f leaf) bool {
+		return f.path == s.TitlePaths[0] && f.path != "action" && jsonline.IsSentence(f.value)
+	}
+	return len(s.TitlePaths) == 1 && slices.ContainsFunc(p.leaves, isTitle)
 }
 
 // isNested reports whether a line has a state or a message where the native format has them.
@@ -128,7 +142,7 @@ func (l *line) hasUnnamedStep() bool {
 func isFlatEvent(text []byte) bool {
 	has := func(key string) bool { return gjson.GetBytes(text, key).Exists() }
 	mayHaveKey := bytes.Contains(text, []byte(`Term"`)) // much faster than parsing a long log
-	return mayHaveKey && has("currentTerm") && (has("action") || has("event"))
+	return mayHaveKey && has("currentTerm") && (has("action") || has("event") && !jsonline.IsSentence(gjson.GetBytes(text, "event")))
 }
 
 // isOnlyEvent reports whether a line has the name of an action, and cannot go to the reader of states.

@@ -25,6 +25,12 @@ func exampleParser(calls *int) *parser[example] {
 				e.Word = v.Str
 			case "text":
 				r.Text(v, &e.Text)
+			case "sentence":
+				if IsSentence(v) {
+					Sentence(r, v, &e.Text)
+				} else {
+					e.Word = v.Str
+				}
 			case "raw":
 				r.Raw(v, &e.Raw)
 			case "uint", "alias":

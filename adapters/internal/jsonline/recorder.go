@@ -47,6 +47,7 @@ const (
 	rawString      // "n2", with its quotes
 	rawArray       // [1,2]
 	rawObject      // {"a":1}
+	sentence       // took 3 ms: like text, but with a space
 )
 
 func (r *Recorder) begin(line string, base unsafe.Pointer, size uintptr) {
@@ -99,6 +100,18 @@ func (r *Recorder) Text(v gjson.Result, to *string) {
 	} else if *to = v.Raw; scanDigits(v.Raw, 0) == len(v.Raw) {
 		r.mark(v.Raw, digits, field)
 	}
+}
+
+// IsSentence reports whether a value is a string of several words.
+func IsSentence(v gjson.Result) bool { return v.Type == gjson.String && strings.Contains(v.Raw, " ") }
+
+// Sentence is [Recorder.Text] for such a value, if Read needs to know no more than that. to may be nil.
+func Sentence(r *Recorder, v gjson.Result, to *string) {
+	field := nowhere
+	if to != nil {
+		field, *to = r.offset(unsafe.Pointer(to)), v.Str
+	}
+	r.mark(v.Raw[1:len(v.Raw)-1], sentence, field)
 }
 
 // Raw reads any value as it is written.

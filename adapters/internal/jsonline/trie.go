@@ -192,10 +192,10 @@ func (n *node) child(first byte) *node {
 // scan reads what line[i:] has in the hole of n, and returns where that ends.
 func (n *node) scan(line string, i int) (found string, end int) {
 	switch first := line[i]; {
-	case n.hole == text:
+	case n.hole == text, n.hole == sentence:
 		end, escaped := skipText(line, i)
 		switch {
-		case end <= i:
+		case end <= i, n.hole == sentence && !strings.Contains(line[i:end], " "):
 			return "", failed
 		case escaped:
 			if found = gjson.Parse(line[i-1 : end+1]).Str; found == "" {

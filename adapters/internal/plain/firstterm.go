@@ -41,7 +41,11 @@ func (d *decoder) confirmFirstTimeout() {
 		d.c.first = firstTimeout{}
 		return
 	}
-	if first.title == "" || !d.showsElectionInTerm1() {
+	if first.title == "" {
+		return
+	}
+	winsShownTerm := d.isAction() && d.isRecorded() && d.showsOwnWin() && d.s.timeouts.began == d.l.recordedTerm() && d.useOf(first.title).announces != spec.Holds
+	if !winsShownTerm && !d.showsElectionInTerm1() {
 		return
 	}
 	switch u := d.useOf(first.title); {
@@ -65,7 +69,8 @@ func (d *decoder) showsElectionInTerm1() bool {
 	switch {
 	case l.pre || d.messageTerm() != 1, !d.c.WholeRun && asker.firstStood != 1: // an excerpt may begin under an earlier leader
 		return false
-	case l.role == spec.Leader, e.Step == names.BecomeLeader, e.Step == names.ClientRequest:
+	case l.role == spec.Leader, e.Step == names.BecomeLeader, e.Step == names.ClientRequest,
+		e.Receives && d.isAction() && l.number[names.OwnTerm] == 1 && d.named(names.Vote).id != spec.Nil: // a cluster starts without votes
 		return true
 	case e.Step == names.UpdateTerm, e.Receives && l.result == spec.Unknown, // its own term may be from before the message
 		e.Receives && !e.Response && d.c.WholeRun && asker.firstStood > 1: // whose sender has not campaigned in term 1

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -88,3 +89,16 @@ func (d *decoder) endProvenAnnouncement() {
 func (d *decoder) attempt(s *server) string {
 	return fmt.Sprint("Timeout of ", d.c.NameOf(s.id), " in term ", s.term)
 }
+
+// Heads is what the first lines in the files of all servers have shown. Those of one file may show too little, and all need one reader.
+type Heads struct {
+	Lines [][][]byte `state:"-"` // of each file that has a whole state among them, until a reader of our own format has looked at them
+
+	StatesAreEvents bool       // in any file
+	NeedStates      bool       // one has a value that events would lose
+	NestedAreEvents spec.Truth // in the first file, which also decides whether the merge needs scouts
+
+	areOurs bool // see [decoder.yield]
+}
+
+func (d *decoder) Heads() *Heads { return &cmp.Or(d.joint, d).heads }

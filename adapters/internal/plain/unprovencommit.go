@@ -23,6 +23,7 @@ const unproven = "unproven commit"
 // followUnprovenCommit takes a whole state, which follows the state was of its server.
 func (d *decoder) followUnprovenCommit(was recordedState) {
 	s, e, u := d.s, d.l.event, &d.c.unproven
+	d.noteBlindYes(s, s.writes.term, s.writes.reach == spec.Any)
 	voters := d.c.ConfigOf(d.c.Voters)
 	knowsVoters := voters != nil && d.holds(conventions.FixedVoters) && d.c.changeLabel == ""
 	beginsStep := e.Receives || e.Step == names.Timeout || e.Step == names.Restart // another line may be part of the step that writes
@@ -45,7 +46,7 @@ func (d *decoder) followUnprovenCommit(was recordedState) {
 func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
 	leader := d.s
 	u := unprovenCommit{index: leader.recorded.commit}
-	shown := spec.SetOf(leader.id)
+	shown, counted := spec.SetOf(leader.id), spec.SetOf(leader.id) // the second by the machine
 	for _, s := range d.c.servers {
 		var acknowledged uint64
 		if s.writes.term == leader.term {
@@ -62,11 +63,26 @@ func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
 			continue
 		}
 		u.mayHold.Add(s.id)
+		if shown.Has(s.id) || s.writes.blindYesIn == leader.term {
+			counted.Add(s.id)
+		}
 	}
-	if conventions.LogsFollowWrites(&d.c.Recording) || voters.Quorum(shown) || !voters.Quorum(u.mayHold) { // the machine can tell
+	showsWrites := conventions.LogsFollowWrites(&d.c.Recording)
+	if voters.Quorum(shown) || !voters.Quorum(u.mayHold) || showsWrites && !voters.Quorum(counted) { // the machine can tell
 		return
 	}
-	d.c.unproven = u
 	d.addExcuse(unproven, conventions.UnprovenCommit, fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry",
 		d.c.NameOf(leader.id), d.l.number[names.Commit], leader.term))
+	if showsWrites {
+		d.refute(unproven, "has only a yes from before that entry")
+	} else {
+		d.c.unproven = u
+	}
+}
+
+// noteBlindYes takes a yes of s in a term, once its line has shown what it can about the habit of the handlers.
+func (d *decoder) noteBlindYes(s *server, term uint64, lacksIndex bool) {
+	if lacksIndex && !conventions.LogsFollowWrites(&d.c.Recording) {
+		s.writes.blindYesIn = term
+	}
 }
