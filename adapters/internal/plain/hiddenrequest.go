@@ -37,13 +37,9 @@ func (s *server) latestElection() uint64 {
 // in the term on that line is taken to be for its latest election.
 func (d *decoder) doubtHiddenRequest(x exchange) {
 	h, c := &d.s.handler, &d.s.handler.state
-	lastTerm := c.LastTerm
-	if x.request == spec.AppendEntriesRequest && has(&c.State, spec.HasVote) { // otherwise the bare key may describe the request
-		lastTerm = max(lastTerm, d.l.number[names.LastTerm])
-	}
 	switch {
 	case !h.isSet, !h.hidesRequest, x.result == spec.Fails:
-	case d.use.showsAfter&termOrVote != 0, lastTerm > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
+	case d.use.showsAfter&termOrVote != 0, d.lastTermOnLine(x, c.State) > c.CurrentTerm: // it follows its step, since no earlier state has an entry of a later term
 	case x.result == spec.Unknown, x.peer == nil:
 		hidesGrant := h.mayHideVote && x.result == spec.Holds && has(&c.State, spec.HasVote) && d.isElectionAhead()
 		if d.c.logsOnEntry || d.c.logsEarly || hidesGrant {
@@ -66,6 +62,19 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 			d.l.setNumber(names.MessageTerm, x.peer.latestElection())
 		}
 	}
+}
+
+// lastTermOnLine returns the term of the last entry in the state c of a handler, or 0 if the line does not show it.
+func (d *decoder) lastTermOnLine(x exchange, c spec.State) uint64 {
+	if x.request != spec.AppendEntriesRequest || !has(&c, spec.HasVote) { // a bare key may describe the request
+		return c.LastTerm
+	}
+	if c.CurrentTerm < d.shared().highestTerm { // that saves parsing most logs
+		if log := d.list(names.Log); len(log) > 0 {
+			return log[len(log)-1].Term
+		}
+	}
+	return max(c.LastTerm, d.l.number[names.LastTerm])
 }
 
 // doubtEffect guesses that the handlers have done no more than the lines show. The vote in the state c of this line needs no guess.

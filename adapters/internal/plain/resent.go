@@ -3,6 +3,9 @@ package plain
 import (
 	"hash/crc32"
 	"slices"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -24,17 +27,30 @@ const maxRecentLines = 16
 var repeated = adapters.Outcome{Verdict: adapters.Ignored, Why: "repeated line", Warn: quality.RepeatedLine}
 
 // repeatsLine reports whether the current line is one of those. A faulty server may return to an earlier state within one tick of a clock,
-// or if its ticks begin again with each process.
+// or by a restart if its clock begins again with each process.
 func (d *decoder) repeatsLine() bool {
-	l := d.l
+	l, recent := d.l, &d.s.recent
 	if !l.has(names.Time) || !d.isOfRecording() || !l.hasWholeState() {
 		return false
 	}
-	recent, sum, time := &d.s.recent, crc32.ChecksumIEEE(d.rec.Data), adapters.Hash(l.text(names.Time))
-	if at := slices.Index(recent.sums, sum); at >= 0 {
-		_, isTick := l.tick()
-		return at == len(recent.sums)-1 || time != recent.time && !isTick
+	mayRestart := d.s.restartsNext || l.event.Step.Topic() == names.OfProcess || l.title == ""
+	if mayRestart && !l.hasDate() {
+		recent.sums = nil
 	}
-	recent.sums, recent.time = lists.AppendLatest(recent.sums, sum, maxRecentLines), time
+	sum, instant := crc32.ChecksumIEEE(d.rec.Data), adapters.Hash(l.text(names.Time))
+	if at := slices.Index(recent.sums, sum); at >= 0 {
+		return at == len(recent.sums)-1 || instant != recent.time
+	}
+	recent.sums, recent.time = lists.AppendLatest(recent.sums, sum, maxRecentLines), instant
 	return false
+}
+
+// hasDate reports whether the time of a line is that of a wall clock.
+func (l *line) hasDate() bool {
+	text := strings.Trim(l.text(names.Time), `"`)
+	if t, err := strconv.ParseFloat(text, 64); err == nil {
+		return t >= firstDate
+	}
+	day, err := time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
+	return err == nil && day.Unix() >= firstDate
 }

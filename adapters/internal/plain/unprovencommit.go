@@ -71,13 +71,13 @@ func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
 	if voters.Quorum(shown) || !voters.Quorum(u.mayHold) || showsWrites && !voters.Quorum(counted) { // the machine can tell
 		return
 	}
-	d.addExcuse(unproven, conventions.UnprovenCommit, fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry",
-		d.c.NameOf(leader.id), d.l.number[names.Commit], leader.term))
+	why := fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry", d.c.NameOf(leader.id), d.l.number[names.Commit], leader.term)
 	if showsWrites {
-		d.refute(unproven, "has only a yes from before that entry")
-	} else {
-		d.c.unproven = u
+		d.raise(unproven, why+`, unless an earlier yes was for it; log "matchIndex"`)
+		return
 	}
+	d.c.unproven = u
+	d.addExcuse(unproven, conventions.UnprovenCommit, why)
 }
 
 // noteBlindYes takes a yes of s in a term, once its line has shown what it can about the habit of the handlers.

@@ -166,7 +166,7 @@ func (d *decoder) followNewestEntry(was recordedState) {
 	}
 	isNewer := s.endTerm > newest.Term || s.endTerm == newest.Term && s.end > newest.Index
 	isFromLeader := (s.end != was.end || s.endTerm != was.endTerm) && s.led < s.endTerm && d.leaderOf(s.endTerm) != nil
-	hasOtherSource := d.c.earlyHandler != "" || was.hasLabel || was.isOutdated || s.writes.hasSnapshot || !d.c.isReadFromStart || !d.knowsOrder()
+	hasOtherSource := d.c.earlyHandler != "" || d.c.logsOnEntry || was.hasLabel || was.isOutdated || s.writes.hasSnapshot || !d.c.isReadFromStart || !d.knowsOrder()
 	if isNewer && isFromLeader && !hasOtherSource {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
