@@ -24,16 +24,19 @@ const openingStates = 64
 
 // opening is what those states have shown.
 type opening struct {
-	isOpen             bool // false after them, and in the saved state of an earlier release
-	hasContradiction   bool // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
-	lacksEffect        bool // likewise for an action without a message, such as VoteAccepted or BecomeLeader
-	isWholeRun         bool // by a header, which the reader may have yet to reach
-	hasExactTimeout    bool // one has shown its candidate, or is marked as a pre-vote
-	hasFollowerTimeout bool // one has shown a follower, beside "currentTerm"
-	highestTerm        uint64
-	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
-	config             string
-	lines              []keptLine
+	isOpen              bool              // false after them, and in the saved state of an earlier release
+	hasContradiction    bool              // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
+	lacksEffect         bool              // likewise for an action without a message, such as VoteAccepted or BecomeLeader
+	isWholeRun          bool              // by a header, which the reader may have yet to reach
+	hasExactTimeout     bool              // one has shown its candidate, or is marked as a pre-vote
+	hasFollowerTimeout  bool              // one has shown a follower, beside "currentTerm"
+	hasTimeoutOfNewTerm bool              // one has shown a candidate in a term that no state had before
+	hasIdleGrant        bool              // a state has granted a vote, and neither it nor the next of its server has that vote
+	granted             map[string]string // the term and the vote of each server whose last state is such a grant
+	highestTerm         uint64
+	announced           map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
+	config              string
+	lines               []keptLine
 }
 
 type keptLine struct {
@@ -54,13 +57,14 @@ func (r *reader) survey(l *line, text []byte) {
 	if l.hasOnlyLabel("Timeout") && (l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()) {
 		o.hasExactTimeout = true
 	}
+	o.followPreVotes(l, text)
 	lacksCandidate, precedesElection := o.followElections(l)
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
 	case precedesElection && o.isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case l.isAction && !l.isEvent && o.isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
+	case (l.isAction || l.hasOwnTerm) && !l.isEvent && o.isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
 	}
 }
@@ -90,6 +94,7 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.
 func (r *reader) LookAhead(head [][]byte) {
 	var hasEvent [numShapes]bool
+	hasStepOfSpec := false
 	for _, text := range head {
 		o := r.lineFormat().Parse(string(text))
 		l, isValid := o.Fields, o.Syntax == jsonline.Valid
@@ -104,8 +109,13 @@ func (r *reader) LookAhead(head [][]byte) {
 			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent))
 			break
 		}
-		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
+		if l.isStepOfSpec && !l.isEvent { // a later line may show pre-votes
+			hasStepOfSpec = hasStepOfSpec || r.isEvent(&l)
+		} else {
+			hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
+		}
 	}
+	hasEvent[ofState] = hasEvent[ofState] || hasStepOfSpec && !r.opening.hasUnmarkedPreVotes()
 	if hasEvent[ofAction] {
 		r.noteEvent(ofAction)
 	}
@@ -147,7 +157,7 @@ func (r *reader) noteEvent(s shape) {
 		r.heads.StatesAreEvents = true
 	}
 	o := r.opening
-	r.opening = opening{}
+	r.opening = opening{hasFollowerTimeout: o.hasFollowerTimeout, hasIdleGrant: o.hasIdleGrant} // the other files need those
 	if r.seen[ofEvent] || r.in.IsMember { // that reader may have had later lines
 		o.lines = nil
 	}

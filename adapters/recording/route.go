@@ -42,7 +42,7 @@ func (r *reader) shapeOf(l *line) shape {
 // steps of the actions without a whole state. But only that reader knows a bootstrapped log, and it keeps an input once the opening is over.
 func (r *reader) isEvent(l *line) bool {
 	saysMore := l.isAction && (l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction])
-	isExact := l.isStepOfSpec && r.opening.isWholeRun
+	isExact := l.isStepOfSpec && r.opening.isWholeRun && !r.opening.hasUnmarkedPreVotes()
 	return l.isEvent || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
 }
 

@@ -87,7 +87,8 @@ func (d *decoder) testKeptTerm(t timeoutLine) {
 	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails                     // otherwise it has corrected the habit
 	endsPreVote := s.timeouts.preVoted == s.term && s.term != 0 && !d.c.hasKeptTerm() // then it should begin the election
 	showsPreVote := d.mayTimeoutBeginPreVotes() && !endsPreVote || t.hasOldRole && !d.c.WholeRun
-	if breaksHabit && !showsPreVote && t.Role != spec.PreCandidate && !d.repeatsOtherEvent(t) {
+	changesNothing := d.isRecorded() && t.Role == spec.Follower && s.role == spec.Follower && t.keepsTerm // among states, that is no step
+	if breaksHabit && !showsPreVote && !changesNothing && t.Role != spec.PreCandidate && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
 	}

@@ -95,8 +95,10 @@ type Heads struct {
 	Lines [][][]byte `state:"-"` // of each file that has a whole state among them, until a reader of our own format has looked at them
 
 	StatesAreEvents bool       // in any file
-	NeedStates      bool       // one has a value that events would lose
+	NeedStates      bool       // one has a value that events would lose, or pre-votes without a mark
 	NestedAreEvents spec.Truth // in the first file, which also decides whether the merge needs scouts
+
+	HaveFollowerTimeout, HaveIdleGrant bool // together, these show such pre-votes
 
 	areOurs bool // see [decoder.yield]
 }

@@ -1,0 +1,33 @@
+package recording
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A program may log a pre-vote under the names of an election. This file finds that among the first states, which then stay states (route.go).
+
+// followPreVotes takes a state before [opening.followElections] does.
+func (o *opening) followPreVotes(l *line, text []byte) {
+	term, server, vote := l.numbers[keyTerm], l.text(keyServer), l.text(keyVote)
+	o.hasTimeoutOfNewTerm = o.hasTimeoutOfNewTerm || l.hasOnlyLabel("Timeout") && l.role == spec.Candidate && term > o.highestTerm
+	shown := fmt.Sprint(term, " ", vote)
+	o.hasIdleGrant = o.hasIdleGrant || o.granted[server] == shown && l.isStepOfSpec
+	delete(o.granted, server)
+	if asker := gjson.GetBytes(text, "from"); gjson.GetBytes(text, "voteGranted").Bool() && l.isStepOfSpec && asker.Exists() && asker.String() != vote {
+		if o.granted == nil {
+			o.granted = make(map[string]string)
+		}
+		o.granted[strings.Clone(server)] = shown
+	}
+}
+
+// hasUnmarkedPreVotes reports whether a Timeout has left a follower, although the states follow their steps. As events, a pre-vote would be
+// taken for an election whose lines precede their steps.
+func (o *opening) hasUnmarkedPreVotes() bool {
+	return o.hasFollowerTimeout && (o.hasTimeoutOfNewTerm || o.hasIdleGrant) && !o.lacksEffect
+}
