@@ -24,19 +24,18 @@ const openingStates = 64
 
 // opening is what those states have shown.
 type opening struct {
-	isOpen              bool              // false after them, and in the saved state of an earlier release
-	hasContradiction    bool              // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
-	lacksEffect         bool              // likewise for an action without a message, such as VoteAccepted or BecomeLeader
-	isWholeRun          bool              // by a header, which the reader may have yet to reach
-	hasExactTimeout     bool              // one has shown its candidate, or is marked as a pre-vote
-	hasFollowerTimeout  bool              // one has shown a follower, beside "currentTerm"
-	hasTimeoutOfNewTerm bool              // one has shown a candidate in a term that no state had before
-	hasIdleGrant        bool              // a state has granted a vote, and neither it nor the next of its server has that vote
-	granted             map[string]string // the term and the vote of each server whose last state is such a grant
-	highestTerm         uint64
-	announced           map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
-	config              string
-	lines               []keptLine
+	isOpen             bool              // false after them, and in the saved state of an earlier release
+	hasContradiction   bool              // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
+	lacksEffect        bool              // likewise for an action without a message, such as VoteAccepted or BecomeLeader
+	isWholeRun         bool              // by a header, which the reader may have yet to reach
+	hasExactTimeout    bool              // one has shown its candidate, or is marked as a pre-vote
+	hasFollowerTimeout bool              // one has shown a follower beside "currentTerm", and no such mark
+	hasIdleGrant       bool              // a state has granted a vote, and neither it nor the next of its server has that vote
+	granted            map[string]string // the term and the vote of each server whose last state is such a grant
+	highestTerm        uint64
+	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
+	config             string
+	lines              []keptLine
 }
 
 type keptLine struct {
@@ -82,7 +81,6 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 	o.highestTerm = max(o.highestTerm, term)
 	next, isForAnnouncer := o.announced[l.text(keyVote)]
 	if staysFollower {
-		o.hasFollowerTimeout = o.hasFollowerTimeout || l.hasOwnTerm
 		if o.announced == nil {
 			o.announced = make(map[string]uint64)
 		}
@@ -158,7 +156,7 @@ func (r *reader) noteEvent(s shape) {
 	}
 	o := r.opening
 	r.opening = opening{hasFollowerTimeout: o.hasFollowerTimeout, hasIdleGrant: o.hasIdleGrant} // the other files need those
-	if r.seen[ofEvent] || r.in.IsMember { // that reader may have had later lines
+	if r.seen[ofEvent] || r.in.IsMember {                                                       // that reader may have had later lines
 		o.lines = nil
 	}
 	for _, g := range r.groups {

@@ -11,10 +11,13 @@ import (
 
 // A program may log a pre-vote under the names of an election. This file finds that among the first states, which then stay states (route.go).
 
-// followPreVotes takes a state before [opening.followElections] does.
+// followPreVotes takes one of the first states.
 func (o *opening) followPreVotes(l *line, text []byte) {
+	if gjson.GetBytes(text, "preVote").Bool() {
+		return
+	}
 	term, server, vote := l.numbers[keyTerm], l.text(keyServer), l.text(keyVote)
-	o.hasTimeoutOfNewTerm = o.hasTimeoutOfNewTerm || l.hasOnlyLabel("Timeout") && l.role == spec.Candidate && term > o.highestTerm
+	o.hasFollowerTimeout = o.hasFollowerTimeout || l.hasOwnTerm && l.role == spec.Follower && l.hasOnlyLabel("Timeout")
 	shown := fmt.Sprint(term, " ", vote)
 	o.hasIdleGrant = o.hasIdleGrant || o.granted[server] == shown && l.isStepOfSpec
 	delete(o.granted, server)
@@ -26,8 +29,8 @@ func (o *opening) followPreVotes(l *line, text []byte) {
 	}
 }
 
-// hasUnmarkedPreVotes reports whether a Timeout has left a follower, although the states follow their steps. As events, a pre-vote would be
+// hasUnmarkedPreVotes reports whether a Timeout has left a follower, and a grant has had no effect. As events, a pre-vote would be
 // taken for an election whose lines precede their steps.
 func (o *opening) hasUnmarkedPreVotes() bool {
-	return o.hasFollowerTimeout && (o.hasTimeoutOfNewTerm || o.hasIdleGrant) && !o.lacksEffect
+	return o.hasFollowerTimeout && o.hasIdleGrant && !o.lacksEffect
 }

@@ -81,14 +81,19 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 	return s.role <= spec.Follower && cmp.Or(s.vote, c.VotedFor, s.id) != s.id // it has voted for another
 }
 
+// changesNothing reports whether a Timeout leaves the whole state of a follower as it was, although its event raises terms. It is then no step.
+func (d *decoder) changesNothing(t timeoutLine) bool {
+	staysFollower := t.Role == spec.Follower && d.s.role == spec.Follower
+	return d.isRecorded() && staysFollower && t.keepsTerm && d.use.announces == spec.Fails
+}
+
 // testKeptTerm takes a Timeout that is about to be read as an announcement.
 func (d *decoder) testKeptTerm(t timeoutLine) {
 	s := d.s
 	breaksHabit := t.breaksHabit && d.use.announces == spec.Fails                     // otherwise it has corrected the habit
 	endsPreVote := s.timeouts.preVoted == s.term && s.term != 0 && !d.c.hasKeptTerm() // then it should begin the election
 	showsPreVote := d.mayTimeoutBeginPreVotes() && !endsPreVote || t.hasOldRole && !d.c.WholeRun
-	changesNothing := d.isRecorded() && t.Role == spec.Follower && s.role == spec.Follower && t.keepsTerm // among states, that is no step
-	if breaksHabit && !showsPreVote && !changesNothing && t.Role != spec.PreCandidate && !d.repeatsOtherEvent(t) {
+	if breaksHabit && !showsPreVote && !d.changesNothing(t) && t.Role != spec.PreCandidate && !d.repeatsOtherEvent(t) {
 		d.raise(preVotes, fmt.Sprintf(`the Timeout of %s keeps term %d, and earlier ones have raised theirs; if it only begins a pre-vote, add "preVote":true to it`,
 			d.c.NameOf(s.id), t.CurrentTerm))
 	}

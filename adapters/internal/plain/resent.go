@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -51,6 +50,6 @@ func (l *line) hasDate() bool {
 	if t, err := strconv.ParseFloat(text, 64); err == nil {
 		return t >= firstDate
 	}
-	day, err := time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
-	return err == nil && day.Unix() >= firstDate
+	beginsAtZero := strings.HasPrefix(text, "1970") || strings.HasPrefix(text, "00:00")
+	return strings.Contains(text, ":") && !beginsAtZero
 }
