@@ -128,8 +128,7 @@ func (d *decoder) testTermHasElection() {
 	}
 	follows := l.stepsDown() || e.Receives && !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
 	showsElections := d.c.Counted && d.shared().campaigns && d.c.isReadFromStart
-	mayBeAnnounced := term <= d.latestElectionOf(spec.Nil) || d.c.timeoutPrecedes && term == d.shared().highestTerm+1
-	if follows && showsElections && !mayBeAnnounced {
+	if follows && showsElections && d.c.announcersOf(term) == 0 {
 		d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))
 	}
 }
