@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,7 +22,9 @@ func (o *opening) followPreVotes(l *line, text []byte) {
 	shown := fmt.Sprint(term, " ", vote)
 	o.hasIdleGrant = o.hasIdleGrant || o.granted[server] == shown && l.isStepOfSpec
 	delete(o.granted, server)
-	if asker := gjson.GetBytes(text, "from"); gjson.GetBytes(text, "voteGranted").Bool() && l.isStepOfSpec && asker.Exists() && asker.String() != vote {
+	asker := cmp.Or(gjson.GetBytes(text, "from").String(), gjson.GetBytes(text, "msource").String())
+	grants := gjson.GetBytes(text, "voteGranted").Bool() || gjson.GetBytes(text, "mvoteGranted").Bool()
+	if grants && l.isStepOfSpec && cmp.Or(asker, vote) != vote {
 		if o.granted == nil {
 			o.granted = make(map[string]string)
 		}

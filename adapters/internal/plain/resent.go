@@ -1,12 +1,12 @@
 package plain
 
 import (
-	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec/quality"
@@ -16,8 +16,8 @@ import (
 
 // recentLines are the last lines of a server that have a whole state and a time.
 type recentLines struct {
-	sums []uint32
-	time uint64 // a hash of the last one's
+	sums []uint64 // with fewer bits, a long log would lose a line by chance
+	time uint64   // a hash of the last one's
 }
 
 // maxRecentLines is how many are kept. A longer batch only makes its findings inconclusive, as among states.
@@ -36,7 +36,7 @@ func (d *decoder) repeatsLine() bool {
 	if mayRestart && !l.hasDate() {
 		recent.sums = nil
 	}
-	sum, instant := crc32.ChecksumIEEE(d.rec.Data), adapters.Hash(l.text(names.Time))
+	sum, instant := adapters.Hash(jsonline.View(d.rec.Data)), adapters.Hash(l.text(names.Time))
 	if at := slices.Index(recent.sums, sum); at >= 0 {
 		return at == len(recent.sums)-1 || instant != recent.time
 	}
