@@ -21,6 +21,7 @@ type majority struct {
 	showsKind     bool // some line shows a vote, or a follower's copy of an entry
 	voters        int
 	early, late   spec.Set // the other servers whose support a line shows before that line, and only from there on
+	anywhere      spec.Set // those whose support any line allows, also a mere state or a later copy
 	votedForOther spec.Set
 	mayCampaign   spec.Set // their elections are tentative until they ask for a vote, or get one
 
@@ -50,7 +51,7 @@ type claim struct {
 	led     uint64 // the term of a leader whose request it receives; the receiver may be in a later one
 }
 
-func (c claims) follow(a *spec.Action, _ *spec.Group) {
+func (c claims) follow(a *spec.Action) {
 	was := c[a.Ref]
 	now := was
 	now.commit = max(was.commit, a.After.CommitIndex, a.Index, a.Message.Commit)
@@ -97,6 +98,9 @@ func (m *majority) count(a *spec.Action, g *spec.Group) {
 	m.followCommit(a)
 	m.countRivals(a, g)
 	m.followStrayVote(a)
+	if s := cmp.Or(m.supporter(a), m.possibleSupporter(a)); s != spec.Nil && s != m.leader {
+		m.anywhere.Add(s)
+	}
 	switch s := m.supporter(a); {
 	case s == spec.Nil, s == m.leader, m.early.Has(s):
 	case !m.isReached:
@@ -147,8 +151,12 @@ func (m *majority) followStart(a *spec.Action) {
 	m.showsTimeouts = m.showsTimeouts || campaigns
 	isNamed := hidden.NameOf(a) == "Timeout"
 	m.namesTimeouts = m.namesTimeouts || isNamed
-	if a.Ref == m.leadersFirst && a.After.Role == spec.Candidate && a.After.CurrentTerm == m.term {
-		m.lacksTimeout = !isNamed && a.Message.Type != spec.RequestVoteRequest // no vote precedes its request
+	switch {
+	case a.Ref != m.leadersFirst:
+	case isNamed: // only the last step of a line has its name
+		m.lacksTimeout = false
+	case a.After.Role == spec.Candidate && a.After.CurrentTerm == m.term:
+		m.lacksTimeout = a.Message.Type != spec.RequestVoteRequest // no vote precedes its request
 	}
 	switch {
 	case a.Ref == m.at && a.Kind != spec.BecomeLeader:
@@ -223,6 +231,22 @@ func (m *majority) supporter(a *spec.Action) spec.ID {
 		}
 	}
 	return spec.Nil
+}
+
+// possibleSupporter returns the server whose state has the vote, or whose log or answer reaches the entry, or else Nil.
+func (m *majority) possibleSupporter(a *spec.Action) spec.ID {
+	switch c, msg := &a.After, &a.Message; {
+	case m.index == 0 && c.CurrentTerm == m.term && c.VotedFor == m.leader, m.index != 0 && c.LastIndex >= m.index:
+		return a.Server
+	case m.index != 0 && msg.To == m.leader && msg.Term == m.term && msg.Match >= m.index:
+		return msg.From
+	}
+	return spec.Nil
+}
+
+// mayBeLate reports whether the majority lacks lines of other servers, which another order would supply.
+func (m *majority) mayBeLate() bool {
+	return 2*(1+m.early.Len()) <= m.voters && 2*(1+m.anywhere.Len()) > m.voters
 }
 
 // comesLate is the evidence that needs the true order of the servers' lines.

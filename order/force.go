@@ -37,7 +37,7 @@ func (m *Merge) force() int {
 		case best < 0, how > sure:
 			best, sure = i, how
 		case how < sure:
-		case how == sentSoon && s.behind(o), how != sentSoon && s.before(o):
+		case how == sentSoon && s.behind(o), how != sentSoon && m.before(s, o):
 			best = i
 		}
 	}

@@ -22,6 +22,8 @@ var breachOfExcused = [...]struct {
 	conventions.KeptLead:       {spec.RoleGraph, "keeps its role", []spec.Field{spec.FieldRole}},
 	conventions.StaleVote:      {spec.UpToDate, "grants", []spec.Field{spec.FieldVote, spec.FieldLastIndex}},
 	conventions.UnshownVotes:   {spec.ElectionQuorum, "becomes leader", []spec.Field{spec.FieldRole}},
+	conventions.UncausedTerm:   {spec.TermHasCause, "enters that term", []spec.Field{spec.FieldTerm}},
+	conventions.UnaskedVote:    {spec.GrantAnswersRequest, "votes", []spec.Field{spec.FieldVote, spec.FieldTerm}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

@@ -139,14 +139,17 @@ func (t *trial) doubtOldState(f *Finding) {
 func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 	isOpenWin := f.Rule == spec.ElectionQuorum && hidden.BasisOf(a) == hidden.OpenVotes
 	t.mayLogOnEntry = t.mayLogOnEntry || isOpenWin
-	mayHideCopies := t.mayLogOnEntry || conventions.IsOpenCommit(&t.group.Recording, uint64(a.Ref))
-	needsHiddenCopies := mayHideCopies && (f.Rule == spec.CommitQuorum || f.Rule == &invariants.CommitSafety.Rule)
+	isOpenCommit := conventions.IsOpenCommit(&t.group.Recording, uint64(a.Ref))
+	mayHideCopies := t.mayLogOnEntry || isOpenCommit
+	showsCount := t.group.Conventions.Holds(conventions.AckReceipts) && t.group.Conventions.Holds(conventions.Acks) // by the leader's own lines
+	needsHiddenCopies := mayHideCopies && (f.Rule == spec.CommitQuorum && !showsCount || f.Rule == &invariants.CommitSafety.Rule)
+	needsHiddenCopies = needsHiddenCopies || isOpenCommit && f.Rule == spec.RestartKeepsLog // the copy may have come after the restart
 	showsNoCopy := conventions.HasHiddenCopy(&t.group.Recording) && !t.showsFollowerLogs()
 	switch {
 	case showsNoCopy && (needsHiddenCopies || mayHideCopies && f.Rule == spec.UpToDate):
 		f.Doubt(`the followers have stored entries that no line shows; log "success" or the end of the log beside each request that they handle`)
 	case isOpenWin, needsHiddenCopies:
-		f.Doubt("the handlers log their states before their steps; write each line after its step")
+		f.Doubt(`the lines of the handlers lack their effects; write each line after its step, with "voteGranted" or "success"`)
 	}
 }
 

@@ -1,5 +1,7 @@
 package spec
 
+import "strings"
+
 // This file words the findings about elections. The actions in raft.go have decided them.
 
 func (m *Machine) reportCampaignOfLeader(b *Breach, s *server, as Role) {
@@ -69,7 +71,7 @@ func (m *Machine) reportOutdatedCandidate(b *Breach, s *server, g *grant, what s
 		m.Name(s.id), what, m.Name(r.From), r.Term, m.position(r.LogIndex, r.LogTerm), ends, own)
 	m.becauseSent(b, r)
 	b.Allowed = sprintf("%s → %s reject (term %d), or a grant to a candidate whose log ends at %s or later",
-		m.Name(s.id), m.Name(r.From), r.Term, own)
+		m.Name(s.id), m.Name(r.From), r.Term, strings.TrimSuffix(own, " or later"))
 	m.finishGrant(b, g, FieldLastIndex, FieldVote, FieldMessageResult)
 }
 

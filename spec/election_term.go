@@ -149,7 +149,8 @@ func (m *Machine) enter(s *server, term uint64) {
 // for long, and so may have any role.
 func (m *Machine) setRolesIn(s *server, hadKnownTerm bool) {
 	s.role.become(Follower, m.by)
-	if m.by.kind() == Restart {
+	isBeforeStep := m.action.Before.Has != 0 && !m.showedStateBefore
+	if m.by.kind() == Restart && !isBeforeStep {
 		return // it has done nothing since
 	}
 	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.

@@ -126,7 +126,8 @@ func (m *Machine) prepareGrant(s *server, msg *Message) grant {
 	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
 	mayArriveLate := m.missing.impliedMessages && s.campaigns.lastTerm == msg.Term // after its election is decided
 	unasked := g.request == nil && (s.role.possible.has(Candidate) || mayArriveLate)
-	repeated := s.vote.may(s.id) && (g.request == nil || !m.mayGrant(s, g.request))
+	mayBeFirst := m.Group.WholeRun && m.missing.impliedMessages && s.vote.may(Nil) // no line has cast it
+	repeated := s.vote.may(s.id) && (g.request == nil || !mayBeFirst && !m.mayGrant(s, g.request))
 	if msg.To == s.id && (unasked || repeated) {
 		return g
 	}

@@ -20,6 +20,9 @@ func (m *Machine) queueRequest(s *server, msg *Message) *request {
 	r := s.received.fromLeaders.add(msg, m.by)
 	r.log = m.leaderLog(r.Term, r.end())
 	r.entriesUnknown = r.hidesEntries()
+	if listed := m.action.Entries; r.LastTerm == 0 && r.Entries > 0 && uint64(len(listed)) == r.Entries {
+		r.LastTerm = listed[len(listed)-1].Term // the leader's lines may leave its older entries open
+	}
 	return r
 }
 

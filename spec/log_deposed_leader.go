@@ -153,7 +153,10 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 		if msg.Term != s.term.Lo.N || !mayHaveCampaigned {
 			return false
 		}
-		return !s.role.possible.has(Candidate) || m.leaderOf(msg.Term) != Nil
+		showsRequests := m.missing.impliedMessages && !m.missing.implies(ImpliedEntries|ImpliedCommits) && !m.missing.causes
+		isImpossible := m.action.After.Role == Candidate && msg.LogTerm >= msg.Term // a candidate has no entry of its own term
+		mayHaveFollowed := (!showsRequests || s.commit.toldInTerm >= msg.Term) && !isImpossible
+		return !s.role.possible.has(Candidate) || m.leaderOf(msg.Term) != Nil && mayHaveFollowed
 	}
 	return false
 }

@@ -3,6 +3,7 @@ package recording
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -15,13 +16,28 @@ import (
 // A native action has its state under "after", and an event may have it there too. In a whole run, the messages among the first lines tell
 // the two apart. Elsewhere they stay native, since the reader of events would excuse values that "after" rules out.
 
-// isNestedEvent reports whether a line has a state under "after", and a message or a vote in the names of events.
+// isNestedEvent reports whether a line has a state under "after", and an action or a message that only events have.
 func isNestedEvent(line gjson.Result) bool {
 	if !line.Get("after").IsObject() || line.Get("message.term").Exists() {
 		return false
 	}
 	hasTerm := func(object gjson.Result) bool { return names.CountKeys(object, "messageterm", "mterm") > 0 }
-	return hasTerm(line) || hasTerm(line.Get("message")) || line.Get("action").Str == "VoteAccepted"
+	action := line.Get("action").Str
+	hasEnds := line.Get("from").Exists() && line.Get("to").Exists() && namesMessage(action)
+	return hasTerm(line) || hasTerm(line.Get("message")) || hasEnds || action == "VoteAccepted" || action == "UpdateTerm"
+}
+
+// hidesRequests reports whether the first lines have a handler without its message, which a native whole run would show. They stay native
+// if one has a role under "before", since only that reader checks it.
+func hidesRequests(head [][]byte) (hides bool) {
+	for _, text := range head {
+		line := gjson.ParseBytes(text)
+		if line.Get("before.role").Exists() {
+			return false
+		}
+		hides = hides || line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
+	}
+	return hides
 }
 
 // nativePaths have the values that only the reader of native actions checks.
@@ -87,4 +103,21 @@ func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
 			Text: `"` + path + `" is checked only in the native format, which has each message under "message", with "term"`,
 		})
 	}
+}
+
+// followWrappers takes one of the first lines. If events have their states under some key, a line with an unknown event has too.
+func (o *opening) followWrappers(l *line, text []byte) {
+	switch {
+	case l.shape == ofState && l.wrapper != "":
+		o.stateWrapper = l.wrapper
+	case l.shape == ofEvent && o.eventWrapper == "" && o.events < openingStates:
+		o.events++
+		if paths := objectsWithRole(gjson.ParseBytes(text), "", 0); len(paths) > 0 {
+			o.eventWrapper = strings.Clone(paths[len(paths)-1]) // "after" follows "before"
+		}
+	}
+}
+
+func (o *opening) sharesWrapper() bool {
+	return o.eventWrapper != "" && o.eventWrapper == o.stateWrapper
 }

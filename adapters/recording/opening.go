@@ -24,14 +24,16 @@ const openingStates = 64
 
 // opening is what those states have shown.
 type opening struct {
-	isOpen             bool              // false after them, and in the saved state of an earlier release
-	hasContradiction   bool              // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
-	lacksEffect        bool              // likewise for an action without a message, such as VoteAccepted or BecomeLeader
-	isWholeRun         bool              // by a header, which the reader may have yet to reach
-	hasExactTimeout    bool              // one has shown its candidate, or is marked as a pre-vote
-	hasFollowerTimeout bool              // one has shown a follower beside "currentTerm", and no such mark
-	hasIdleGrant       bool              // a state has granted a vote, and neither it nor the next of its server has that vote
-	granted            map[string]string // the term and the vote of each server whose last state is such a grant
+	isOpen             bool   // false after them, and in the saved state of an earlier release
+	hasContradiction   bool   // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
+	lacksEffect        bool   // likewise for an action without a message, such as VoteAccepted or BecomeLeader
+	isWholeRun         bool   // by a header, which the reader may have yet to reach
+	hasExactTimeout    bool   // one has shown its candidate, or is marked as a pre-vote
+	hasStayedFollower  bool   // one has left a follower, so a grant may be that of a pre-vote
+	eventWrapper       string // the key under which an event has had its state
+	stateWrapper       string // likewise for a line with a mere label, or none
+	events             int    // how many have been searched for that key
+	hasFollowerTimeout bool   // likewise beside "currentTerm", and without that mark
 	highestTerm        uint64
 	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
 	config             string
@@ -48,20 +50,25 @@ func (r *reader) survey(l *line, text []byte) {
 	r.noteRecording(l, text)
 	o := &r.opening
 	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
+	if o.isOpen && o.isWholeRun {
+		o.followWrappers(l, text)
+	}
 	if !o.isOpen || l.shape != ofState {
 		return
 	}
 	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
 	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
-	if l.hasOnlyLabel("Timeout") && (l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()) {
-		o.hasExactTimeout = true
+	if l.hasOnlyLabel("Timeout") {
+		isExact := l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()
+		o.hasExactTimeout, o.hasFollowerTimeout = o.hasExactTimeout || isExact, o.hasFollowerTimeout || !isExact && l.hasOwnTerm
 	}
-	o.followPreVotes(l, text)
 	lacksCandidate, precedesElection := o.followElections(l)
 	switch {
 	case needsStates, len(o.lines) == openingStates:
 		*o = opening{}
 	case precedesElection && o.isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
+		o.hasContradiction = true
+	case o.isWholeRun && l.hasTermOfState() && !o.hasStayedFollower && l.hasOnlyLabel("HandleRequestVoteRequest") && r.events.LacksVote(text):
 		o.hasContradiction = true
 	case (l.isAction || l.hasOwnTerm) && !l.isEvent && o.isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
@@ -73,6 +80,7 @@ func (r *reader) survey(l *line, text []byte) {
 func (o *opening) followElections(l *line) (lacksCandidate, precedesElection bool) {
 	term, server := l.numbers[keyTerm], l.text(keyServer)
 	staysFollower := l.role == spec.Follower && l.hasOnlyLabel("Timeout")
+	o.hasStayedFollower = o.hasStayedFollower || staysFollower
 	raisesTerm := term > max(o.highestTerm, 1) // a cluster may start in term 1
 	delete(o.announced, server)
 	stepsDown := l.isAction && (l.hasOnlyLabel("UpdateTerm") || l.hasOnlyLabel("BecomeFollower"))
@@ -92,7 +100,6 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.
 func (r *reader) LookAhead(head [][]byte) {
 	var hasEvent [numShapes]bool
-	hasStepOfSpec := false
 	for _, text := range head {
 		o := r.lineFormat().Parse(string(text))
 		l, isValid := o.Fields, o.Syntax == jsonline.Valid
@@ -104,16 +111,12 @@ func (r *reader) LookAhead(head [][]byte) {
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
 			r.mayBeNestedEvents = l.shape == ofAction && !slices.ContainsFunc(head, isOnlyNative)
 			r.hasSeveralServers = r.mayBeNestedEvents && namesSeveralServers(head)
-			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent))
+			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent) || hidesRequests(head))
 			break
 		}
-		if l.isStepOfSpec && !l.isEvent { // a later line may show pre-votes
-			hasStepOfSpec = hasStepOfSpec || r.isEvent(&l)
-		} else {
-			hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
-		}
+		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
 	}
-	hasEvent[ofState] = hasEvent[ofState] || hasStepOfSpec && !r.opening.hasUnmarkedPreVotes()
+	r.events.LookAhead(head)
 	if hasEvent[ofAction] {
 		r.noteEvent(ofAction)
 	}
@@ -124,7 +127,7 @@ func (r *reader) LookAhead(head [][]byte) {
 
 // followContradiction makes events of a recording that has one. One file of several stays a recording, since the readers of the others would not follow.
 func (r *reader) followContradiction() {
-	if r.opening.hasContradiction && !r.in.IsMember {
+	if (r.opening.hasContradiction || r.opening.sharesWrapper()) && !r.in.IsMember {
 		r.keepsStates = false
 		r.noteEvent(ofState)
 	}
@@ -155,8 +158,8 @@ func (r *reader) noteEvent(s shape) {
 		r.heads.StatesAreEvents = true
 	}
 	o := r.opening
-	r.opening = opening{hasFollowerTimeout: o.hasFollowerTimeout, hasIdleGrant: o.hasIdleGrant} // the other files need those
-	if r.seen[ofEvent] || r.in.IsMember {                                                       // that reader may have had later lines
+	r.opening = opening{}
+	if r.seen[ofEvent] || r.in.IsMember { // that reader may have had later lines
 		o.lines = nil
 	}
 	for _, g := range r.groups {

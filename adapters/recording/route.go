@@ -42,8 +42,9 @@ func (r *reader) shapeOf(l *line) shape {
 // steps of the actions without a whole state. But only that reader knows a bootstrapped log, and it keeps an input once the opening is over.
 func (r *reader) isEvent(l *line) bool {
 	saysMore := l.isAction && (l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction])
-	isExact := l.isStepOfSpec && r.opening.isWholeRun && !r.opening.hasUnmarkedPreVotes()
-	return l.isEvent || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
+	isExact := l.isStepOfSpec && r.opening.isWholeRun
+	isUndeclared := r.in.Groups.WholeRun && r.in.Headers.Lines == 0 // only a header says that a program's own names are mere labels
+	return l.isEvent || l.hasMessage && isUndeclared || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
 }
 
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
@@ -63,7 +64,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 			return false
 		}
 		p.titles = append(p.titles, s.TitlePaths...)
-		p.isAction, p.isStepOfSpec = s.IsAction, s.IsStepOfSpec
+		p.isAction, p.isStepOfSpec, p.hasMessage = s.IsAction, s.IsStepOfSpec, s.HasMessage
 		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}

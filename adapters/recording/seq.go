@@ -191,7 +191,7 @@ func (r *stateReader) flagsOfJump(line numberedLine) spec.ActionFlags {
 		return spec.SparseSeq
 	case former == line:
 		return spec.SparseSeq | spec.Undated
-	case line.seq == 2 && r.first == ofEvent && r.events.Last(r.g.Index, r.a.Server).Has != 0: // the reader of events had its first line
+	case r.s.numbered.last() == 0 && line.seq == r.events.NextSeq(r.g.Index, r.a.Server): // the reader of events had its first lines
 		return spec.SparseSeq
 	case r.s.numbered.last() == 0, r.restarts: // the replay has no earlier number of this count to compare it with
 		return spec.SparseSeq | spec.LinesLost

@@ -28,6 +28,8 @@ const (
 	KeptLead                          // a Resign that shows a leader
 	StaleVote                         // a vote for a candidate whose last line has an older log
 	UnshownVotes                      // a win whose voters may have logged before they voted
+	UncausedTerm                      // a term whose election may have a late line
+	UnaskedVote                       // likewise for a vote
 )
 
 // HasExcuse reports whether a habit explains some line already.
@@ -58,3 +60,6 @@ func TakeRefuted(r *Recording) (refuted []Excuse) {
 	refuted, r.refuted = r.refuted, nil
 	return refuted
 }
+
+// ShownInTime is the text of the guess about handlers that hide their requests.
+const ShownInTime = "each vote and each copy is shown in time, although the handlers log before their steps"

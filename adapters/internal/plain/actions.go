@@ -78,6 +78,9 @@ func (d *decoder) changesRole(c spec.State) {
 		}
 	case names.BecomeLeader:
 		d.testVotes()
+		if c.Role == spec.Leader && s.role == spec.Candidate && d.use.showsBefore&spec.HasRole != 0 {
+			d.raise("mixed wins", fmt.Sprintf("%s is Leader on its BecomeLeader, and an earlier one has left a Candidate", d.c.NameOf(s.id)))
+		}
 	}
 	if action.role == spec.Follower && c.CurrentTerm > s.term { // a new term begins without a vote
 		effect.Has |= spec.HasVote
@@ -108,8 +111,8 @@ func (d *decoder) testNewTerm() {
 	s, sender := d.s, d.peer(names.From)
 	showsSends := d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted
 	switch {
-	case sender == nil || !showsSends:
-	case sender.hasTerm && d.knowsOrder() && max(sender.term, sender.heard) < s.term:
+	case sender == nil || !showsSends && !d.l.isAfterStep():
+	case showsSends && sender.hasTerm && d.knowsOrder() && max(sender.term, sender.heard) < s.term:
 		d.raise("unsent term", fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
 		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
@@ -119,25 +122,6 @@ func (d *decoder) testNewTerm() {
 func keptVote(voter string, term uint64, candidate string) string {
 	return fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", voter, term, candidate)
 }
-
-// testTermHasElection doubts a line that follows a term in which nobody has campaigned, and hides its message. The machine would assume one.
-func (d *decoder) testTermHasElection() {
-	l, e, term := d.l, d.l.event, d.l.number[names.OwnTerm]
-	if term <= max(d.shared().highestTerm, 1) || l.has(names.MessageTerm) || l.role > spec.Follower || !d.isAction() {
-		return
-	}
-	follows := l.stepsDown() || e.Receives && !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
-	showsElections := d.c.Counted && d.shared().campaigns && d.c.isReadFromStart
-	if follows && showsElections && d.c.announcersOf(term) == 0 {
-		d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))
-	}
-}
-
-// electionOf names that doubt.
-func electionOf(term uint64) string { return fmt.Sprint("election of term ", term) }
-
-// settleTerm takes a candidate or a leader. The line of its election may be a late one.
-func (d *decoder) settleTerm() { conventions.Settle(&d.c.Recording, electionOf(d.s.term)) }
 
 // awaitAction doubts a step in a role that no line has given its server, if the action that gives it has lines elsewhere.
 func (d *decoder) awaitAction(action string) {
@@ -203,6 +187,42 @@ func (d *decoder) testFirstAcknowledgement(x exchange) {
 	if isFirst && needsOthers && s.commit != 0 && x.result == spec.Holds {
 		d.raise("early commit", fmt.Sprintf("%s has committed entry %d before its first acknowledgement arrives; if that line is written late, write it before the commit",
 			d.c.NameOf(s.id), s.commit))
+	}
+}
+
+// reachOfAnswer returns the highest index that the answers so far can be for, when m arrives. An entry may have no line until it is sent.
+func (d *decoder) reachOfAnswer(m spec.Message) uint64 {
+	s := d.s
+	if !d.l.event.OfSpec || m.Has&spec.MsgMatch != 0 {
+		return spec.Any // the machine judges its matchIndex
+	}
+	reach := max(s.end, s.queue.last.Index)
+	if s.sentEnd != spec.Any {
+		reach = max(reach, s.sentEnd)
+	}
+	return reach
+}
+
+// testArrivals doubts a leader's commit of an entry that it has appended after the last answers arrived. Without their matchIndex, the
+// machine lets those stand for any entry. c is the state on the line.
+func (d *decoder) testArrivals(c spec.State) {
+	s, voters := d.s, d.c.ConfigOf(d.c.Voters)
+	isOwnEntry := s.firstOwn != 0 && s.firstOwn <= c.CommitIndex && c.CommitIndex <= s.end
+	if !d.isAction() || !s.leads(c.CurrentTerm) || c.CommitIndex <= s.commit || !isOwnEntry || voters == nil || !d.holds(conventions.FixedVoters) {
+		return
+	}
+	answered, inTime := spec.SetOf(s.id), spec.SetOf(s.id)
+	for _, follower := range d.c.servers {
+		if w := follower.writes; w.arrivedIn >= s.term {
+			answered.Add(follower.id)
+			if w.arrivedAt >= c.CommitIndex || w.arrivedIn > s.term { // only its latest answer is remembered
+				inTime.Add(follower.id)
+			}
+		}
+	}
+	if voters.Quorum(answered) && !voters.Quorum(inTime) {
+		d.raise("early commit", fmt.Sprintf("%s commits entry %d, and no majority has answered since it was appended; if a line is written late, write it before the commit",
+			d.c.NameOf(s.id), c.CommitIndex))
 	}
 }
 

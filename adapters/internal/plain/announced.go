@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -202,6 +203,9 @@ func (d *decoder) followAnnouncer(term uint64) {
 		d.beginElection(s, false)
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false
+	case isNext && e.Step == names.Timeout && l.role == spec.Follower && !hasRival && d.isAction() && d.c.Counted && d.c.announcersOf(term) == 1:
+		d.raise("no candidate", fmt.Sprintf("%s is a follower in term %d, which only its own Timeout can have begun", d.c.NameOf(s.id), term))
+		fallthrough
 	case isNext, hasRival && term > s.term:
 		s.timeouts.mayPreVote = s.timeouts.mayPreVote || isTold || !isNext // a message has brought it here
 		d.beginElection(s, false)

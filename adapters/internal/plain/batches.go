@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -11,6 +12,15 @@ import (
 )
 
 // The action Apply takes one entry. But many programs write one line for all that they have applied at a time, which must not read as a skip.
+
+// takeIndexOfList gives a line that only lists its entries the index of the last one, if they are in order.
+func (l *line) takeIndexOfList() {
+	indexes := gjson.Get(l.text(names.Entries), "#.index").Array()
+	isInOrder := slices.IsSortedFunc(indexes, func(a, b gjson.Result) int { return cmp.Compare(a.Num, b.Num) })
+	if n := len(indexes); n > 0 && isInOrder && indexes[n-1].Type == gjson.Number && !l.hasAny(names.Index, names.Applied) {
+		l.setNumber(names.Index, indexes[n-1].Uint())
+	}
+}
 
 // dropLoggersOp forgets a lone "op" on the line of an Apply that names no single entry. Loggers use that key too, and a batch has no one command.
 func (d *decoder) dropLoggersOp() {

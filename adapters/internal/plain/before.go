@@ -31,7 +31,7 @@ func (d *decoder) takeBefore() {
 		return
 	}
 	mayVoteWithin := l.recordedTerm() <= s.term // a line within it would have the new term
-	if c.VotedFor == s.vote || c.VotedFor == spec.Nil && mayVoteWithin {
+	if !has(&c, spec.HasTerm) || c.VotedFor == s.vote || c.VotedFor == spec.Nil && mayVoteWithin {
 		forget(&c, spec.HasVote)
 	}
 	if c.CommitIndex <= s.commit {
@@ -50,4 +50,13 @@ func (d *decoder) valuesBefore() spec.State {
 	d.l = whole
 	forget(&c, ^(spec.HasTerm | spec.HasVote | spec.HasCommit))
 	return c
+}
+
+// raisesCommit reports whether that state has a commit index below another.
+func (d *decoder) raisesCommit(index uint64) bool {
+	if !d.l.hasBefore {
+		return false
+	}
+	before := d.valuesBefore()
+	return has(&before, spec.HasCommit) && before.CommitIndex < index
 }

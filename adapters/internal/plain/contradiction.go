@@ -38,6 +38,20 @@ func (l *line) contradictsAnswer() bool {
 	return term < l.number[names.MessageTerm] || l.highestEnd() < match || match > prev && l.keepsOlderEntries(match-prev)
 }
 
+// grantsWithoutVote reports whether a line grants a vote, and its state has none for that candidate.
+func (l *line) grantsWithoutVote() bool {
+	if !l.grantsVote() || l.event.Response || !l.has(names.Vote) {
+		return false
+	}
+	asker, vote := l.text(l.first(names.Candidate, names.From)), l.text(names.Vote)
+	return isNobody(vote) || asker != "" && asker != vote
+}
+
+// withholdsVote reports whether a line shows no answer, and a server with neither a vote nor an entry. No candidate is behind such a server.
+func (l *line) withholdsVote() bool {
+	return l.result == spec.Unknown && l.has(names.Vote) && isNobody(l.text(names.Vote)) && l.highestEnd() == 0
+}
+
 // lacksOwnEntries reports whether the log on the line of an Append ends before the first entry that it writes.
 func (l *line) lacksOwnEntries() bool {
 	first := l.number[l.first(names.Index, names.FirstIndex)]

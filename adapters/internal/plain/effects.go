@@ -87,7 +87,7 @@ func (d *decoder) noteLeftRole(was spec.Role) {
 	switch {
 	case !d.l.stepsDown():
 		d.s.leftRole = spec.UnknownRole
-	case d.l.role == spec.Leader && d.s.hasJustEntered: // a second line with that role in the new term has no excuse
+	case d.l.role == spec.Leader && (d.s.hasJustEntered || d.l.event.Resigns): // a second line with that role has no excuse
 		d.s.leftRole = spec.Follower
 	default:
 		d.s.leftRole = cmp.Or(was, spec.Follower)
@@ -186,7 +186,8 @@ func (d *decoder) hasLeftRole(c spec.State) bool {
 		hasFollowed := c.CurrentTerm == s.followed && !s.timedOut && !d.c.hasPreVotes // and has begun no pre-vote since
 		showsWrite := d.use.followsWrite() && c.LastIndex > s.end && (d.c.WholeRun || s.writes.endShownIn != 0)
 		showsGrant := d.isRecorded() && !d.c.logsEarly && c.CurrentTerm > s.term && c.VotedFor != s.vote && cmp.Or(c.VotedFor, s.id) != s.id
-		return d.l.event.IsMessage() && (hasFollowed || showsWrite || showsGrant)
+		followsHandler := d.l.event.Response && d.l.event.Sends && c.Has&wholeState == wholeState && !d.c.logsEarly // its answer has a line of its own
+		return d.l.event.IsMessage() && (hasFollowed || showsWrite || showsGrant || followsHandler)
 	}
 	return false
 }

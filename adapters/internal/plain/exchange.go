@@ -86,6 +86,7 @@ func (d *decoder) findPeer(x *exchange) {
 		case peer != d.s:
 			x.peer, x.by = peer, k
 			return
+		case k == names.To && d.l.event.Receives: // that is its own end, and names no sender
 		case x.peer == nil:
 			x.peer, x.by = peer, k
 		}

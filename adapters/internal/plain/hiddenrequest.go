@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -46,10 +47,12 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 			d.doubtEffect(c.State)
 		}
 	case x.request == spec.RequestVoteRequest && c.VotedFor == x.peer.id && !d.c.logsOnEntry: // it shows its effect
+	case !d.knowsOrder() && x.peer.latestElection() <= c.CurrentTerm && d.mayAnswerLaterElection(x.peer, c.State):
+		d.doubtEffect(c.State)
 	case c.CurrentTerm < x.peer.latestElection():
 		isBeforeFirst := c.CurrentTerm < cmp.Or(x.peer.firstStood, x.peer.latestElection())
 		lacksVote := x.request == spec.RequestVoteRequest && has(&c.State, spec.HasVote) && c.VotedFor != x.peer.id
-		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0; !d.c.logsOnEntry {
+		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0 && !d.s.hasLeft(c.State); !d.c.logsOnEntry {
 			return
 		}
 		hasOneElection := x.peer.firstStood == 0 || x.peer.firstStood == x.peer.latestElection()
@@ -62,6 +65,15 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 			d.l.setNumber(names.MessageTerm, x.peer.latestElection())
 		}
 	}
+}
+
+// mayAnswerLaterElection reports whether a handler with the state c may say yes for a term that the file of its peer has yet to reach.
+// A second vote in one term writes the same line, so that takes two of three signs.
+func (d *decoder) mayAnswerLaterElection(peer *server, c spec.State) bool {
+	hasLeader := d.s.followed == c.CurrentTerm && c.CurrentTerm != 0
+	hasChosen := d.l.grantsWithoutVote() && c.VotedFor != spec.Nil || d.l.grantsVote() && hasLeader // so it has no reason to vote in that term
+	lacksElection := peer.stood != c.CurrentTerm
+	return d.c.logsOnEntry && (lacksElection || hasChosen) || lacksElection && hasChosen
 }
 
 // lastTermOnLine returns the term of the last entry in the state c of a handler, or 0 if the line does not show it.
@@ -85,6 +97,6 @@ func (d *decoder) doubtEffect(c spec.State) {
 		d.observeVote(c)
 	}
 	g := d.eventAsRead()
-	g.Text = "each vote and each copy is shown in time, although the handlers log before their steps"
+	g.Text = conventions.ShownInTime
 	d.guess(g)
 }

@@ -83,7 +83,7 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 
 // changesNothing reports whether a Timeout leaves the whole state of a follower as it was, although its event raises terms. It is then no step.
 func (d *decoder) changesNothing(t timeoutLine) bool {
-	staysFollower := t.Role == spec.Follower && d.s.role == spec.Follower
+	staysFollower := t.Role == spec.Follower && (d.s.role == spec.Follower || d.c.WholeRun && !d.s.hasTerm)
 	return d.isRecorded() && staysFollower && t.keepsTerm && d.use.announces == spec.Fails
 }
 

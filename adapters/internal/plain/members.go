@@ -21,6 +21,7 @@ func (d *decoder) Member(server string) {
 		d.joint.member = true
 	}
 	d.groups.Shared = d.joint
+	d.joint.heads.signs.add(d.heads.signs)
 	if d.firstLines != nil {
 		d.joint.heads.Lines, d.firstLines = append(d.joint.heads.Lines, d.firstLines), nil
 	}
@@ -32,6 +33,7 @@ func (d *decoder) Scout(groups *spec.Groups) adapters.Decoder {
 	scout.writers = d.writers
 	scout.Member(d.writers.file)
 	scout.joint.isScout = true
+	scout.joint.heads.signs = d.Heads().signs
 	return scout
 }
 
@@ -53,6 +55,19 @@ func (d *decoder) beginTermForMerge() {
 	if d.isScout && d.s.timedOut {
 		d.head.Kind, d.head.After = spec.BecomePreCandidate, inTerm(d.s.term+1)
 	}
+}
+
+// showValuesToMerge adds the commit index and the end of a log on the line of a scout, which may have left them out of its steps. Whether
+// they are the server's or those of its message, some leader must have had them first.
+func (d *decoder) showValuesToMerge() {
+	if !d.isScout {
+		return
+	}
+	l, c := d.l, inRole(cmp.Or(d.l.role, d.s.role, spec.Follower))
+	setTerm(&c, d.s.term)
+	d.showsBareCommit(&c)
+	d.showsEnd(&c, l.first(names.OwnLastIndex, names.LastIndex), l.first(names.OwnLastTerm, names.LastTerm))
+	d.add(spec.Observe).After = c
 }
 
 // leavesElectionToOwnFile reports whether the line of another server must not begin the election of s. During a pre-vote, s may have further
@@ -95,12 +110,11 @@ type Heads struct {
 	Lines [][][]byte `state:"-"` // of each file that has a whole state among them, until a reader of our own format has looked at them
 
 	StatesAreEvents bool       // in any file
-	NeedStates      bool       // one has a value that events would lose, or pre-votes without a mark
+	NeedStates      bool       // one has a value that events would lose
 	NestedAreEvents spec.Truth // in the first file, which also decides whether the merge needs scouts
 
-	HaveFollowerTimeout, HaveIdleGrant bool // together, these show such pre-votes
-
-	areOurs bool // see [decoder.yield]
+	signs   signs // of pre-votes without a mark
+	areOurs bool  // see [decoder.yield]
 }
 
 func (d *decoder) Heads() *Heads { return &cmp.Or(d.joint, d).heads }

@@ -15,6 +15,7 @@ import (
 type openCopy struct {
 	term, reach uint64 // the highest term and index that the request can have
 	isLast      bool   // no later line shows its effect
+	isUnshown   bool   // its handler is known to log on entry, and no later line has had the log
 	isHidden    bool   // nor need one, since its line has neither an answer nor a log
 }
 
@@ -34,6 +35,7 @@ func (d *decoder) followOpenCopy(commit uint64) {
 		conventions.NoteHiddenCopy(&d.c.Recording)
 	case mayTakeEntries && mayPrecedeSteps && !d.use.followsWrite() && !l.isAfterStep():
 		d.noteOpenCopy()
+		s.openCopy.isUnshown = !l.has(names.PrevIndex) && (d.c.logsOnEntry || d.c.logsEarly || d.c.earlyHandler != "")
 	case !l.stepsDown(): // a handler may log that before it writes
 		s.openCopy.isLast = false
 	}
@@ -68,4 +70,14 @@ func (d *decoder) mayHaveCopies(lacksCopies bool) bool {
 		}
 	}
 	return config != nil && config.Quorum(possible)
+}
+
+// takeUnshownCopy adds the write of such a handler, before a message that may hide the log ends the term of its request.
+func (d *decoder) takeUnshownCopy() {
+	l, s := d.l, d.s
+	mayHideLog := l.event.Receives && !d.listsLog() && !l.has(names.OwnLastIndex)
+	if s.openCopy.isUnshown && mayHideLog && max(l.number[names.OwnTerm], l.number[names.MessageTerm]) > s.term {
+		d.takesEntries(inTerm(s.term), nil)
+		s.openCopy.isUnshown = false
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 // A handler that logs its state on entry shows its vote only on the next line of its server, and the candidate may win before that. One
 // that logs at its end, and refuses, writes the same line. So until a line shows a vote in time, a win that needs such a handler is marked.
+// So is one that needs a handler with neither an answer nor a vote on its line, until any line shows a vote.
 
 // openVote is the last line of a server, if that handles a request for a vote, and may precede the grant.
 type openVote struct {
@@ -26,6 +27,7 @@ type openWin struct {
 	leader   spec.ID
 	term     uint64
 	possible spec.Set // the servers that may have voted for it
+	isBlind  bool     // no line had shown a vote
 }
 
 const votesOfWin = "votes of a win"
@@ -41,23 +43,29 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	if s.openVote = (openVote{}); last.term != 0 {
 		d.testOpenWin()
 	}
+	if d.c.openWin.isBlind && l.grantsVote() && !l.pre {
+		d.refute(votesOfWin, "shows that votes have their lines")
+	}
 	if d.c.showsVotesInTime || e.Step != names.RequestVote || l.pre || !d.isAction() {
 		return
 	}
 	peer, handles := d.named(names.From), e.Receives && !e.Response
 	asked := cmp.Or(l.number[names.MessageTerm], d.latestElectionOf(peer.id))
 	hasVoted := (s.vote != vote || s.term != term) && cmp.Or(s.vote, s.id) != s.id
-	mayBeOfLast := (e.Receives || e.Sends && !e.Response) && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
+	sendsRequest := !e.Response && (e.Sends || d.hasHandlers && !l.grantsVote()) // beside raft.tla's handlers, "RequestVote" is none
+	mayBeOfLast := (e.Receives || sendsRequest) && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
 	d.c.showsVotesInTime = hasVoted && !mayBeOfLast
 	hasNewTerm := l.recordedTerm() > max(term, last.term, min(asked-1, 1)) // if the request is of a later one, the server may start in term 1
 	followsStep := l.isAfterStep() || hasNewTerm && !last.hasSteppedDown   // on entry, only an earlier line explains a new term
 	switch {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
-			peer.openVote = openVote{}
+			peer.openVote, peer.hidesVoteIn = openVote{}, 0
 		}
 	case handles && l.has(names.Vote) && !followsStep:
 		s.openVote = openVote{asker: peer.id, term: asked}
+	case handles && !l.has(names.Vote) && l.result == spec.Unknown:
+		s.hidesVoteIn = max(s.hidesVoteIn, asked)
 	}
 }
 
@@ -77,10 +85,11 @@ func (d *decoder) markOpenVotes(a *spec.Action) {
 	if d.c.showsVotesInTime || config == nil {
 		return
 	}
-	possible, isOpen := spec.SetOf(d.s.id), false
+	possible, isOpen, isBlind := spec.SetOf(d.s.id), false, false
 	for _, voter := range d.c.servers {
-		mayHaveGranted := voter.mayHaveGranted(d.s, term)
-		isOpen = isOpen || mayHaveGranted
+		hidesVote := voter.hidesVoteIn >= max(term, 1) && !d.holds(conventions.Votes)
+		mayHaveGranted := hidesVote || voter.mayHaveGranted(d.s, term)
+		isOpen, isBlind = isOpen || mayHaveGranted, isBlind || hidesVote
 		if mayHaveGranted || voter.term > term || voter.term == term && voter.vote == d.s.id { // only the machine knows the vote of an earlier term
 			possible.Add(voter.id)
 		}
@@ -89,7 +98,7 @@ func (d *decoder) markOpenVotes(a *spec.Action) {
 		return
 	}
 	if hidden.SetBasis(a, hidden.OpenVotes); d.knowsOrder() {
-		d.c.openWin = openWin{d.s.id, term, possible}
+		d.c.openWin = openWin{d.s.id, term, possible, isBlind}
 		d.addExcuse(votesOfWin, conventions.UnshownVotes, fmt.Sprintf("server %s became Leader of term %d without the votes of a majority", d.c.NameOf(d.s.id), term))
 	}
 }
@@ -111,6 +120,6 @@ func (d *decoder) testOpenWin() {
 func (s *server) mayHaveGranted(candidate *server, term uint64) bool {
 	isFree := s.term < term || s.term == term && s.vote == spec.Nil
 	isAsked := s.openVote.term >= term && cmp.Or(s.openVote.asker, candidate.id) == candidate.id
-	mayBeUpToDate := candidate.openCopy.isHidden || !candidate.isBehind(spec.Entry{Index: s.end, Term: s.endTerm})
+	mayBeUpToDate := candidate.openCopy.isHidden || candidate.writes.endShownIn == 0 || !candidate.isBehind(spec.Entry{Index: s.end, Term: s.endTerm})
 	return isAsked && isFree && mayBeUpToDate
 }

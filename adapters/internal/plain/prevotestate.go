@@ -14,6 +14,7 @@ func (d *decoder) observePreVote(c spec.State) {
 	case c.CurrentTerm > s.term && !votesForOther && !campaigns: // that may be the term which it asks about
 		return
 	case c.CurrentTerm != s.term, c.Role == spec.Leader && s.led != s.term:
+	case c.Role == spec.PreCandidate && d.c.hasSecondTimeouts && s.role != spec.Leader: // the next Timeout will end that role
 	case c.Role < spec.Candidate: // a pre-candidate neither leads nor campaigns
 		setRole(&c, spec.Follower)
 		s.owesResign = s.owesResign || s.role == spec.Leader

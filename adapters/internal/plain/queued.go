@@ -78,8 +78,34 @@ func (d *decoder) testLeadersEntries() {
 	showsEachAppend := requests != nil && requests.showsBefore == 0 && leader.endTerm == leader.term && !leader.recorded.isOutdated // its no-op needs no line
 	hasUnnamedRequests := d.hasMereLabel() && d.c.Conventions.Denies(conventions.Requests)                                          // a named one shows what the leader has
 	if d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly && (showsEachAppend || hasUnnamedRequests) {
-		d.awaitEntry(leader, s.end, fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown", d.c.NameOf(s.id), s.end, s.endTerm, d.c.NameOf(leader.id)))
+		d.awaitOriginal(leader)
 	}
+}
+
+// testCreatedEntry is [decoder.testLeadersEntries] for the Append of a command. A leader's no-op needs no line, but each of its commands has one.
+func (d *decoder) testCreatedEntry() {
+	l, s := d.l, d.s
+	if l.event.Step != names.Append || !d.isAction() || !d.knowsOrder() || !l.hasCommand() || l.number[names.EntryTerm] != s.term {
+		return
+	}
+	leader := d.leaderOf(s.term)
+	if leader != nil && leader.leads(s.term) && leader.firstOwn != 0 && leader.hidEntryIn != s.term && s.end > leader.end {
+		d.awaitOriginal(leader)
+	}
+}
+
+// hideEntry takes the append of a leader that shows neither an index nor its log. That may be any entry which a follower shows.
+func (d *decoder) hideEntry() {
+	if s := d.s; !d.showsLogEnd() && s.queue.last.Index == 0 {
+		s.hidEntryIn = s.term
+		d.confirmQueued(&spec.State{LastIndex: s.queued.Index, LastTerm: s.queued.Term})
+	}
+}
+
+// awaitOriginal prevents a pass until the leader has shown the last entry of the current server.
+func (d *decoder) awaitOriginal(leader *server) {
+	s := d.s
+	d.awaitEntry(leader, s.end, fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown", d.c.NameOf(s.id), s.end, leader.term, d.c.NameOf(leader.id)))
 }
 
 // testOwnEntries is [decoder.testLeadersEntries] at a later line of the leader, whose log still lacks the entry. No habit of logging explains

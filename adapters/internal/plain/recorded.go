@@ -126,9 +126,10 @@ func (d *decoder) followRecordedState() {
 	if !d.isRecorded() {
 		s.recorded.isOutdated = true
 		d.followWrite()
-		if s.queue.last.Index != 0 && s.leads(s.term) {
+		if (s.queue.last.Index != 0 || l.isAfterStep()) && s.leads(s.term) {
 			d.testOwnEntries()
 		}
+		d.testCreatedEntry()
 		return
 	}
 	conventions.NoteWholeState(&d.c.Recording)
@@ -154,6 +155,7 @@ func (d *decoder) followRecordedState() {
 	d.followNewestEntry(was)
 	d.followUnprovenCommit(was)
 	d.followUnfinished(was)
+	d.followMissingElection(was.term)
 	d.followRecordedVote(was.vote)
 	d.followHeldEntries(was.held)
 	if s.recorded.persisted = min(was.persisted, s.end); l.event.Step == names.Persist {
@@ -183,27 +185,12 @@ func (d *decoder) followRecordedVote(was spec.ID) {
 	if s.recorded.vote = s.vote; s.vote == was {
 		return
 	}
-	d.testVoteHasCandidate(d.c.serverOf(s.vote))
+	if was == spec.Nil { // otherwise the vote has changed, which is the fault
+		d.testVoteHasCandidate(d.c.serverOf(s.vote))
+	}
 	if d.storeVote(c); s.recorded.leads { // see [decoder.showLeadership]
 		setRole(&d.last.After, spec.Leader)
 	}
-}
-
-// testVoteHasCandidate doubts a new vote for a server that has not campaigned in this term. The machine would assume a request without a line.
-func (d *decoder) testVoteHasCandidate(candidate *server) {
-	s := d.s
-	showsElections := d.c.WholeRun && d.c.Counted && d.c.isReadFromStart && !d.c.logsEarly
-	hasSkippedTerm := candidate.firstStood > s.term || candidate.stoodBefore != 0 && candidate.stoodBefore < s.term && s.term < candidate.stood
-	hasNotStood := candidate.stood < s.term && !candidate.timedOut || hasSkippedTerm
-	if showsElections && candidate != s && hasNotStood {
-		d.raise(candidacy(candidate, s.term), fmt.Sprintf("%s votes for %s in term %d, in which no line shows it as a candidate",
-			d.c.NameOf(s.id), d.c.NameOf(candidate.id), s.term))
-	}
-}
-
-// candidacy names that doubt. A late line of the election settles it.
-func candidacy(s *server, term uint64) string {
-	return fmt.Sprint("candidacy of ", s.id, " in term ", term)
 }
 
 // testFallingCommit doubts a commit index that falls, if its server logs no messages. The machine would assume a late request, as raft.tla

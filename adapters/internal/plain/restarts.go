@@ -150,6 +150,8 @@ func (d *decoder) mayRestart(c spec.State) {
 		d.step(spec.Observe, c)
 	case s.hasStopped, d.use.precedesTerm && (s.role != spec.Follower || c.Has != 0), has(&c, spec.HasTerm) && d.mayHaveLostTerm(c.CurrentTerm):
 		d.restart(c)
+	case s.role == spec.Leader: // if it is one, it has ended that role
+		s.skipped = d.l.title
 	}
 }
 

@@ -32,6 +32,7 @@ type writers struct {
 // Introduce implements [adapters.Introduced].
 func (d *decoder) Introduce(file string, head [][]byte) {
 	d.writers.file = file
+	d.LookAhead(head)
 	hasState := false
 	for _, text := range head {
 		o := d.format.Parse(string(text))
@@ -99,6 +100,7 @@ func (l *line) actorByStep() string {
 	case !e.IsMessage():
 	case e.Sends:
 		return l.text(names.From)
+	case e.OfSpec && !e.Receives && l.result == spec.Unknown && l.has(names.OwnTerm): // either end may log that name beside its own term
 	case isVoterOrFollower:
 		return l.text(names.Voter)
 	case l.has(names.From):

@@ -82,7 +82,7 @@ func (d *decoder) keepOwnVote(lastVote uint64) {
 	c := inTerm(l.number[l.first(names.NewTerm, names.OwnTerm)])
 	d.showsVote(&c)
 	isNews := c.VotedFor != spec.Nil && c.VotedFor != s.vote
-	if isNews && c.CurrentTerm == s.term {
+	if isNews && c.CurrentTerm == s.term && l.recordedTerm() == s.term { // a bare term may be a later one of the server
 		d.step(spec.Observe, c)
 	}
 }
@@ -92,6 +92,10 @@ func (d *decoder) keepOwnLog() {
 	l, c := d.l, d.state()
 	if !l.event.IsMessage() {
 		d.showsBareCommit(&c)
+	}
+	isPutOff := d.isAction() && l.event.Step == names.UpdateTerm && d.s.nextTerm > d.s.term
+	if isPutOff && l.has(names.Vote) && !l.has(names.OwnLastIndex) && l.number[names.LastTerm] <= d.s.term { // it has written that log in the old term
+		d.showsEnd(&c, names.LastIndex, names.LastTerm)
 	}
 	if c.CurrentTerm != d.s.term { // see [decoder.keepOwnTerm]
 		forget(&c, spec.HasTerm)

@@ -242,7 +242,8 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.guesses = a.Guesses
 	}
 	if showsTermOfCampaign := entersTerm && s.stoodBlindly && s.role == spec.Candidate && c.CurrentTerm == s.term+1; showsTermOfCampaign {
-		s.stoodBefore, s.stood = 0, c.CurrentTerm
+		s.stood = c.CurrentTerm
+		s.elections.add(s.stood)
 		d.noteCampaign(s, s.stood)
 	}
 	if entersTerm && (s.hasTerm || s.wasInTerm0) {
@@ -256,7 +257,8 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		s.term, s.hasTerm, s.stoodBlindly, s.interrupted = c.CurrentTerm, true, false, 0
 		d.shared().highestTerm = max(d.shared().highestTerm, s.term)
 	} else if a.Kind == spec.Timeout {
-		s.stoodBlindly = true
+		s.stoodBlindly, s.elections.areBlind = true, true
+		d.shared().blindTerm = max(d.shared().blindTerm, d.shared().highestTerm, 1) + 1
 	}
 	if has(&c, spec.HasRole) {
 		d.rememberRole(a)
@@ -284,6 +286,7 @@ func (d *decoder) rememberEnd(c spec.State) {
 		d.confirmQueued(&c)
 		d.followQueue(&c)
 		d.s.end, d.s.endTerm, d.s.writes.endShownIn = c.LastIndex, c.LastTerm, d.s.term
+		d.s.openCopy.isUnshown = false
 		d.testShownOffer(c)
 	}
 	d.testUnwritten(c)
@@ -297,12 +300,11 @@ func (d *decoder) rememberRole(a *spec.Action) {
 	case spec.Leader:
 		s.led, s.firstOwn, s.skipped, d.c.elected = s.term, 0, "", true
 		s.inherited, s.timedOut = d.shared().committed, false
-		d.settleTerm()
+		d.settleElection()
 	case spec.Candidate:
-		conventions.Settle(&d.c.Recording, candidacy(s, s.term))
 		s.inPreVote, s.owesResign, s.firstStood = false, false, cmp.Or(s.firstStood, s.term)
-		d.settleTerm()
-		s.stoodBefore, s.stood, s.stoodGuesses, d.shared().campaigns = s.stood, s.term, a.Guesses, true
+		d.settleElection()
+		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
 		if !d.showsOwnValues() { // some programs log a pre-vote in the same words
 			s.stoodGuesses = conventions.Union(a.Guesses, []conventions.Guess{d.eventAsRead()})
 		}
@@ -362,8 +364,12 @@ func (d *decoder) observeState(c spec.State) {
 func (d *decoder) observeVote(c spec.State) {
 	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))
 	d.step(spec.Observe, c)
-	if isNewVote {
-		d.storeVote(c)
+	if !isNewVote {
+		return
+	}
+	d.storeVote(c)
+	if d.isAction() && !d.isRecorded() && d.shared().campaigns { // see [decoder.followRecordedVote]
+		d.testVoteHasCandidate(d.c.serverOf(c.VotedFor))
 	}
 }
 

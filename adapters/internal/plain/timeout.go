@@ -28,6 +28,7 @@ type timeouts struct {
 	unsureTerm uint64 // the term of the first one, if the server may have had that before, until it acts as a candidate in it
 	afterVote  uint64 // the last term in which one has followed a vote for another, and no election of its own
 	preVoted   uint64 // the last term in which the server was granted a pre-vote that none had begun
+	askedAbout uint64 // the term that its last pre-vote without a mark would begin; see unmarked.go
 	keptTerm   uint64 // the last term that one has kept, although its event has raised terms; see keptterm.go
 
 	mayPreVote   bool // the last one may only have begun a pre-vote

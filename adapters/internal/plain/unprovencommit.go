@@ -33,7 +33,7 @@ func (d *decoder) followUnprovenCommit(was recordedState) {
 	case was.leads && s.recorded.leads && s.recorded.commit > max(was.commit, s.inherited):
 		d.noteUnprovenCommit(voters)
 	case !u.awaited.Has(s.id):
-	case s.end >= u.index, s.end < was.end, was.isOutdated, !d.showsLogEnd():
+	case s.end >= u.index, s.end < was.end, was.isOutdated, !d.showsLogEnd(), d.endOnLine() >= u.index: // a bare end may be the server's own
 		u.awaited.Remove(s.id)
 	case beginsStep:
 		u.awaited.Remove(s.id)

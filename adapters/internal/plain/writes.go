@@ -23,6 +23,7 @@ type writes struct {
 	snapshotIn   uint64 // the last term in which a line has passed a snapshot
 	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
 	arrivedIn    uint64 // the last term in which a leader has received its yes
+	arrivedAt    uint64 // the highest index that this yes, or an earlier one, can be for
 	blindYesIn   uint64 // the last term in which the machine has let its yes stand for any entry
 	endShownIn   uint64 // the last term in which a line has shown the end of the log
 

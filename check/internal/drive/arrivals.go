@@ -27,6 +27,8 @@ type arrivals struct {
 	proved  map[string]int64 // by server: the time of the latest receipt that has proved something about its disk
 	excused bool             // a restart has come after such a receipt and is older, so it was not compared with what was proved
 
+	terms map[uint32]*begunTerms // by group; see unbegun.go
+
 	writers      map[string]spec.ID // of the first group, by the origin that envelopes name
 	sharesOrigin bool               // several servers have one origin, such as their host, so its lines are not the log of one process
 }
@@ -75,6 +77,9 @@ func (r *records) place(rec *ingest.Record, a *spec.Action) {
 	if inDoubt {
 		a.Flags |= spec.Ahead
 	}
+	if g.OfStates && g.WholeRun && a.After.Has&spec.HasTerm != 0 {
+		r.arrivals.followTerms(a)
+	}
 	if inDoubt && a.Kind == spec.Receive && a.Message.From != a.Server {
 		a.Flags |= spec.Unplaced // the replay takes that back if it has seen the send
 	}
@@ -115,7 +120,9 @@ func (r *records) placeOnDisk(a *spec.Action, g *spec.Group, at int64) {
 func (r *arrivals) left(groups *spec.Groups) string {
 	const advice = "; check the servers' logs as files"
 	isRebuilt := func(g *spec.Group) bool { return g.Name != g.BaseName() || g.Guessed() && g.Family != g }
-	switch {
+	switch unbegun := r.unbegunTerm(groups); {
+	case unbegun != "":
+		return unbegun + advice
 	case r.excused:
 		return "a restart came after younger records of other servers, so it is not known whether its server kept what it had promised" + advice
 	case r.overtaken && slices.ContainsFunc(groups.List, isRebuilt):

@@ -2,6 +2,7 @@ package drive
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/replay"
 )
 
 // TestSendThatComesLate: in a topic, a send is missing once its server has written 1,024 other lines since the receipt.
@@ -36,4 +38,33 @@ func TestSendThatComesLate(t *testing.T) {
 	}
 	require.NotContains(t, rulesAfter(1023), "Q08")
 	require.Contains(t, rulesAfter(1024), "Q08")
+}
+
+// TestTermThatAwaitsItsElection: a key does not pass while a follower is in a term whose election has no record. The states are synthetic.
+func TestTermThatAwaitsItsElection(t *testing.T) {
+	const started = "a 0 follower, b 0 follower, a 1 candidate a, b 1 follower a, a 1 leader a"
+	for states, passes := range map[string]bool{
+		started + ", c 1 follower, c 2 follower":                                                                false,
+		started + ", c 1 follower, c 2 follower, b 2 candidate b":                                               true,
+		started + ", c 1 follower, b 2 candidate b, c 2 follower":                                               true,
+		started + ", c 1 follower, c 2 follower, b 2 follower, b 3 candidate b":                                 false,
+		started + ", c 1 follower, c 2 follower, c 3 candidate c, b 3 follower c":                               false,
+		started + ", c 1 follower, c 2 follower, b 2 follower b restart":                                        true,
+		started + ", b 2 follower":                                                                              true,
+		started + ", b 2 follower, c 2 candidate c":                                                             true,
+		"a 0 follower, b 0 follower, c 0 follower, c 1 follower, c 2 candidate c, b 2 follower c, c 2 leader c": true,
+	} {
+		k := NewKeyed(&decode.Choice{Adapter: &native.Adapter}, "key", Options{})
+		lines := []string{`{"tracecheck":1,"voters":["a","b","c"],"wholeRun":true}`}
+		for state := range strings.SplitSeq(states, ", ") {
+			f := append(strings.Fields(state), "", "")
+			lines = append(lines, fmt.Sprintf(`{"server":%q,"term":%s,"role":%q,"votedFor":%q,"event":%q,"commitIndex":0,"log":[]}`, f[0], f[1], f[2], f[3], f[4]))
+		}
+		for i, line := range lines {
+			require.NoError(t, k.Take(&ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(i+1))}))
+		}
+		require.NoError(t, k.Finish())
+		require.Equal(t, passes, k.records.arrivals.unbegunTerm(k.records.trace.Groups) == "", states)
+		require.True(t, passes || k.Report.Summary.Verdict == replay.Inconclusive, states)
+	}
 }

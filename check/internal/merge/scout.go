@@ -38,7 +38,20 @@ func (m *member) decodeAhead(s *slot) adapters.Decoder {
 	}
 	s.action.Reset()
 	s.out = m.scout.Decode(&s.rec, &s.action)
+	s.keepSteps()
 	return m.scout
+}
+
+// keepSteps copies the steps after the first, since the scout reuses their memory for the next line of any log.
+func (s *slot) keepSteps() {
+	s.then = s.then[:0]
+	for a := s.action.Then; a != nil; a = a.Then {
+		s.then = append(s.then, *a)
+	}
+	for i, last := 0, &s.action; i < len(s.then); i++ {
+		last.Then = &s.then[i]
+		last = last.Then
+	}
 }
 
 // decodeInTurn replaces the scout's steps by the real ones. They keep what the merge has found out about the place of the line.

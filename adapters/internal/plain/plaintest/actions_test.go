@@ -2,7 +2,9 @@ package plaintest
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -185,4 +187,25 @@ func TestNestedEventsInSeveralFiles(t *testing.T) {
 	assert.Contains(t, r.Findings[0].Message, "pass -a json")
 	got, detail := outcome(checkRun(t, directory, check.Options{Adapter: &check.Choice{Adapter: check.Named("json")}}))
 	assert.Equal(t, "conforms", got, detail)
+}
+
+// TestFilesWithoutTimes: only the causes of the lines can order the files of a legal run, whatever part of its messages they show.
+func TestFilesWithoutTimes(t *testing.T) {
+	for name, hidden := range map[string][]string{
+		"whole messages": nil,
+		"only answers":   {"messageTerm", "prevLogIndex", "prevLogTerm", "entries", "leaderCommit", "matchIndex", "candidateLastIndex", "candidateLastTerm"},
+	} {
+		for seed := range uint64(4) {
+			logs := map[string]string{}
+			for _, s := range draw(seed, 200, "") {
+				o := wordings[0].line(&s, true)
+				maps.DeleteFunc(o, func(key string, _ any) bool { return slices.Contains(hidden, key) })
+				line, err := json.Marshal(o)
+				require.NoError(t, err)
+				logs[fmt.Sprint(o["server"])] += string(line) + "\n"
+			}
+			got, detail := outcome(checkRun(t, writeLogs(t, logs), wholeRun))
+			assert.Equal(t, "conforms", got, "%s, seed %d: %s", name, seed, detail)
+		}
+	}
 }
