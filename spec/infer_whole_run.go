@@ -25,6 +25,7 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
 	case g.WholeRun && s.isOnFirstLine():
 		s.startEmpty(m.by)
+		s.voters.countBy(a.Before.Config, a.Before.Config) // it has had no others, so even a win on this line is counted
 	case g.Complete && !m.missing.linesOf(ShowsSends|ShowsReceives):
 		m.joinFirstElection(s, a)
 	}
