@@ -27,17 +27,9 @@ func isNestedEvent(line gjson.Result) bool {
 	return hasTerm(line) || hasTerm(line.Get("message")) || hasEnds || action == "VoteAccepted" || action == "UpdateTerm"
 }
 
-// hidesRequests reports whether the first lines have a handler without its message, which a native whole run would show. They stay native
-// if one has a role under "before", since only that reader checks it.
-func hidesRequests(head [][]byte) (hides bool) {
-	for _, text := range head {
-		line := gjson.ParseBytes(text)
-		if line.Get("before.role").Exists() {
-			return false
-		}
-		hides = hides || line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
-	}
-	return hides
+// hidesRequest reports whether a line is a handler without its message, which a native whole run would show.
+func hidesRequest(line gjson.Result) bool {
+	return line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
 }
 
 // nativePaths have the values that only the reader of native actions checks.
@@ -58,7 +50,7 @@ func isOnlyNative(text []byte) bool {
 
 func isOnlyNestedEvent(text []byte) bool {
 	line := gjson.ParseBytes(text)
-	return isNestedEvent(line) || line.Get("after.log").Exists() // no native action has a whole log
+	return isNestedEvent(line) || hidesRequest(line) || line.Get("after.log").Exists() // no native action has a whole log
 }
 
 // isWholeRun reports whether the flags or a header declare one.

@@ -8,7 +8,7 @@ import (
 )
 
 // An action may have a state under "before". A function that logs that on its return has had the lines of the actions within it, so
-// that state may be older than its server's last line. Those actions may have changed the role and the log in any way.
+// that state may be older than its server's last line. Those actions may have changed the log in any way.
 
 const pathOfBefore = "before"
 
@@ -17,7 +17,7 @@ func hasStateBefore(line gjson.Result) bool {
 	return names.CountKeys(line.Get(pathOfBefore), "currentterm", "term", "votedfor", "commitindex") > 0
 }
 
-// takeBefore adds the term, the vote and the commit index in that state, if the server's last line does not explain them.
+// takeBefore adds the term, the role, the vote and the commit index in that state, if the server's last line does not explain them.
 // A Restart may show the state of either process there.
 func (d *decoder) takeBefore() {
 	l, s := d.l, d.s
@@ -34,6 +34,9 @@ func (d *decoder) takeBefore() {
 	if !has(&c, spec.HasTerm) || c.VotedFor == s.vote || c.VotedFor == spec.Nil && mayVoteWithin {
 		forget(&c, spec.HasVote)
 	}
+	if !has(&c, spec.HasTerm) || s.mayHaveHadRole(c) {
+		forget(&c, spec.HasRole)
+	}
 	if c.CommitIndex <= s.commit {
 		forget(&c, spec.HasCommit)
 	}
@@ -43,12 +46,25 @@ func (d *decoder) takeBefore() {
 	}
 }
 
+// mayHaveHadRole reports whether the lines of s explain the role in c, now or earlier in its term.
+func (s *server) mayHaveHadRole(c spec.State) bool {
+	switch c.Role {
+	case spec.Follower:
+		return s.role == spec.Follower || s.stood != c.CurrentTerm
+	case spec.Candidate:
+		return s.stood == c.CurrentTerm || s.timedOut // its election may only be announced so far
+	case spec.Leader:
+		return s.led == c.CurrentTerm
+	}
+	return true // a pre-vote needs no line
+}
+
 func (d *decoder) valuesBefore() spec.State {
 	whole, before := d.l, parse(d.format, gjson.GetBytes(d.rec.Data, pathOfBefore).Raw)
 	d.l = &before
 	c := d.localState()
 	d.l = whole
-	forget(&c, ^(spec.HasTerm | spec.HasVote | spec.HasCommit))
+	forget(&c, ^(spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit))
 	return c
 }
 

@@ -50,7 +50,7 @@ func NewLive(groups *spec.Groups) Live {
 func (c Live) AddServer(s *roster.Server, decoder decode.Decoder, from Arrivals) (server int) {
 	m := c.add(s)
 	m.Stream = &decode.Stream{Source: ingest.NewFeed(from, s.Name, 0), Decoder: decoder}
-	if m.sendScout(); len(c.members) == 1 {
+	if m.begin(); len(c.members) == 1 {
 		c.order = order.NewMerge(c.ordered, nil, nil)
 	}
 	c.order.Add(s.Name, growing{m, from})

@@ -71,6 +71,11 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 			return nil, errors.Join(err, c.Close())
 		}
 	}
+	if len(c.members) > 1 {
+		for _, m := range c.members {
+			m.begin()
+		}
+	}
 	c.refs = newRefs(len(c.files))
 	c.order = order.NewMerge(c.ordered, names, lines)
 	return c, nil

@@ -14,6 +14,14 @@ type scouted interface {
 	Scout(*spec.Groups) adapters.Decoder
 }
 
+// begin prepares a member for its first line, once the other logs that exist by then are open. Their first lines may choose its reader.
+func (m *member) begin() {
+	if d, needsHeads := m.Inner.(interface{ EndHeads() }); needsHeads {
+		d.EndHeads()
+	}
+	m.sendScout()
+}
+
 // sendScout gives a member its scout, if its decoder needs one.
 func (m *member) sendScout() {
 	d, needsOne := m.Inner.(scouted)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/internal/dev/simulate"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -175,18 +176,22 @@ func TestLateNativeValue(t *testing.T) {
 	}
 }
 
-// TestNestedEventsInSeveralFiles: the leader's file shows no message, so only the user can say that all have events.
+// TestNestedEventsInSeveralFiles: the file of n1 fits both readers, so that of n2 decides for both. A value that only the native format has decides first.
 func TestNestedEventsInSeveralFiles(t *testing.T) {
-	const line = `{"time":"2027-01-05T10:00:0%dZ","action":%q,"server":%q,"after":{"currentTerm":1,"votedFor":"n1"}%s}` + "\n"
-	directory := writeLogs(t, map[string]string{
-		"n1": wholeHeader + fmt.Sprintf(line, 1, "Timeout", "n1", "") + fmt.Sprintf(line, 3, "BecomeLeader", "n1", ""),
-		"n2": wholeHeader + fmt.Sprintf(line, 2, "VoteAccepted", "n2", `,"candidateId":"n1"`) + fmt.Sprintf(line, 4, "Restart", "n2", ""),
-	})
-	r := checkRun(t, directory, check.Options{})
+	const line = `{"time":"2027-01-05T10:00:0%dZ","action":%q,"server":%q,"after":{"currentTerm":1,"votedFor":%q}%s}` + "\n"
+	run := func(vote, ofTimeout string) *report.Report {
+		return checkRun(t, writeLogs(t, map[string]string{
+			"n1": wholeHeader + fmt.Sprintf(line, 1, "Timeout", "n1", "n1", ofTimeout) + fmt.Sprintf(line, 3, "BecomeLeader", "n1", "n1", ""),
+			"n2": wholeHeader + fmt.Sprintf(line, 2, "VoteAccepted", "n2", vote, `,"candidateId":"`+vote+`"`) + fmt.Sprintf(line, 4, "Restart", "n2", vote, ""),
+		}), check.Options{})
+	}
+	got, detail := outcome(run("n1", ""))
+	assert.Equal(t, "conforms", got, detail)
+	assert.EqualValues(t, "inconclusive", run("n3", "").Summary.Verdict)
+
+	r := run("n1", `,"stateHash":"ab"`)
 	assert.EqualValues(t, "inconclusive", r.Summary.Verdict)
 	assert.Contains(t, r.Findings[0].Message, "pass -a json")
-	got, detail := outcome(checkRun(t, directory, check.Options{Adapter: &check.Choice{Adapter: check.Named("json")}}))
-	assert.Equal(t, "conforms", got, detail)
 }
 
 // TestFilesWithoutTimes: only the causes of the lines can order the files of a legal run, whatever part of its messages they show.
