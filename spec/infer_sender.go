@@ -15,7 +15,7 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 		return
 	}
 	sender := m.server(msg.From)
-	if !m.missing.causes { // only then do all its votes and copies stand on earlier lines
+	if !m.missing.causes && !m.missing.order { // only then do all its votes and copies stand on earlier lines
 		m.inferSendersWin(s, sender, msg)
 		m.checkSenderHasCounted(s, sender, msg, m.answersIn(sender, msg.Term))
 	}

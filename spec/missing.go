@@ -1,6 +1,10 @@
 package spec
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+)
 
 // This file decides what may be missing from the trace before the current line. That follows from what the adapter promises, what
 // the user declares, which lines were lost, and the machine's [Reading]. All other code asks m.missing.
@@ -42,8 +46,9 @@ type missing struct {
 	oneEndOfMessages bool // it may lack only its send or its receipt, so it may arrive as soon as it is sent
 	impliedMessages  bool // the program logs some kinds nowhere, and infer_messages.go supplies them
 
-	// causes is false only for a whole run with implied messages, in one file, of which no line is lost. The cause of every step is
-	// then on an earlier line. causesOfState is false if this line is also a state.
+	// causes is false only for a whole run with implied messages, in order, of which no line is lost. The cause of every step is
+	// then on an earlier line. Events count as in order once their files are merged: package replay makes a finding that needs this
+	// inconclusive, where a skipped check would pass. causesOfState is false if this line is also a state.
 	causes, causesOfState bool
 
 	byAuthorsChoice bool // the user has chosen the lines, and so can declare more than a production log shows
@@ -53,7 +58,7 @@ type missing struct {
 func (m *Machine) decideMissing() {
 	g, x := m.Group, &m.missing
 	x.promised, x.believed, x.implied = g.Shows, g.Shows&believed[m.reading&3], g.Implied
-	x.anyLine, x.lostLines, x.order = m.reading != NothingMissing, m.gaps > 0, g.Apart
+	x.anyLine, x.lostLines, x.order = m.reading != NothingMissing, m.gaps > 0, g.Apart && !m.hasConvention(conventions.InOrder)
 	if g.OfStates && (x.lostLines || m.action.Flags&LinesLost != 0) {
 		x.believed &^= ofWholeRun
 	}
@@ -61,7 +66,7 @@ func (m *Machine) decideMissing() {
 	x.oneEndOfMessages = m.reading == LinesMissing && !x.linesOf(ShowsSends)
 	x.wholeMessages = x.linesOf(ShowsReceives) && !x.oneEndOfMessages
 	x.impliedMessages = g.Implied != 0
-	x.causes = !x.impliedMessages || x.order || x.lostLines || x.linesOf(ShowsReceives)
+	x.causes = !x.impliedMessages || x.order && (g.OfStates || !g.Plain) || x.lostLines || x.linesOf(ShowsReceives)
 	x.causesOfState = x.causes || !m.lineIsState
 	x.byAuthorsChoice = g.Recorded || x.impliedMessages
 }

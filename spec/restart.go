@@ -224,7 +224,7 @@ func (m *Machine) checkLogsReadBack(s *server, c *State) (possible Logs) {
 	leaderHasAcked := ofLeadersTerm || d.proof.hasKnownTerm() && m.leaderLog(d.proofTerm, d.proof.Index) == d.proof
 	cannotBeReplaced := c.CurrentTerm == d.proofTerm && m.highestTerm == d.proofTerm && leaderHasAcked
 	// In one file of a program's own lines, an acknowledgement that has arrived counts even if no line has brought s that entry.
-	hasArrivedBefore := m.missing.impliedMessages && !m.Group.Apart && d.proofBy.message() == AppendEntriesResponse
+	hasArrivedBefore := m.missing.impliedMessages && !m.missing.order && d.proofBy.message() == AppendEntriesResponse
 	lacksAcked := hasArrivedBefore && lineShowsEnd && c.LastIndex < d.proof.Index
 	for k := range d.logs.all() {
 		// least is the prefix of o that must survive. If s acknowledged 7@2 and a later leader replaced the entries from 6

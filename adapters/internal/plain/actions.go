@@ -109,15 +109,28 @@ func (d *decoder) requireLeader(a *spec.Action) {
 // testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
 func (d *decoder) testNewTerm() {
 	s, sender := d.s, d.peer(names.From)
-	showsSends := d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted
+	showsSends := d.c.hasSent(spec.RequestVoteRequest)
 	switch {
 	case sender == nil || !showsSends && !d.l.isAfterStep():
-	case showsSends && sender.hasTerm && d.knowsOrder() && max(sender.term, sender.heard) < s.term:
-		d.raise("unsent term", fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
+	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term:
+		if !d.c.Counted {
+			sender.quotedTerm = max(sender.quotedTerm, s.term)
+		}
+		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
 		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
 	}
 }
+
+// settleQuotedTerm ends that doubt once the sender has the term, if its lines may be late.
+func (d *decoder) settleQuotedTerm() {
+	if s := d.s; s.quotedTerm != 0 && s.quotedTerm <= max(s.term, s.heard) {
+		s.quotedTerm = 0
+		conventions.Settle(&d.c.Recording, unsentTerm(s))
+	}
+}
+
+func unsentTerm(sender *server) string { return fmt.Sprint("unsent term of ", sender.id) }
 
 func keptVote(voter string, term uint64, candidate string) string {
 	return fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", voter, term, candidate)

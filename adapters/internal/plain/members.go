@@ -79,7 +79,7 @@ func (d *decoder) leavesElectionToOwnFile(s *server) bool {
 // implyVoteRequest adds the request of a candidate whose election is left to its own file, if the current server may vote for it and no line shows the request.
 func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
-	mayVote := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
+	mayVote := l.grantsVote() || l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
 	showsRequest := l.event.Receives && l.hasPeer() && (d.termIsSure() || l.result == spec.Holds)
 	d.testHiddenOffer(s)
 	if mayVote && !showsRequest && s.askedOthers <= s.term && !d.isScout {
@@ -111,7 +111,7 @@ type Heads struct {
 
 	StatesAreEvents bool       // in any file
 	NeedStates      bool       // one has a value that events would lose
-	NestedAreEvents spec.Truth // in the first file, which also decides whether the merge needs scouts
+	NestedAreEvents spec.Truth // in the first file that shows it
 
 	signs   signs // of pre-votes without a mark
 	areOurs bool  // see [decoder.yield]

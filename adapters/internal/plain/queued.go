@@ -77,7 +77,7 @@ func (d *decoder) testLeadersEntries() {
 	requests := d.uses["ClientRequest"]
 	showsEachAppend := requests != nil && requests.showsBefore == 0 && leader.endTerm == leader.term && !leader.recorded.isOutdated // its no-op needs no line
 	hasUnnamedRequests := d.hasMereLabel() && d.c.Conventions.Denies(conventions.Requests)                                          // a named one shows what the leader has
-	if d.c.WholeRun && d.knowsOrder() && !d.c.logsEarly && (showsEachAppend || hasUnnamedRequests) {
+	if d.c.WholeRun && !d.c.logsEarly && (showsEachAppend || hasUnnamedRequests) {
 		d.awaitOriginal(leader)
 	}
 }
@@ -85,7 +85,7 @@ func (d *decoder) testLeadersEntries() {
 // testCreatedEntry is [decoder.testLeadersEntries] for the Append of a command. A leader's no-op needs no line, but each of its commands has one.
 func (d *decoder) testCreatedEntry() {
 	l, s := d.l, d.s
-	if l.event.Step != names.Append || !d.isAction() || !d.knowsOrder() || !l.hasCommand() || l.number[names.EntryTerm] != s.term {
+	if l.event.Step != names.Append || !d.isAction() || !l.hasCommand() || l.number[names.EntryTerm] != s.term {
 		return
 	}
 	leader := d.leaderOf(s.term)
@@ -102,7 +102,7 @@ func (d *decoder) hideEntry() {
 	}
 }
 
-// awaitOriginal prevents a pass until the leader has shown the last entry of the current server.
+// awaitOriginal prevents a pass until the leader has shown the last entry of the current server. So it needs no order of their lines.
 func (d *decoder) awaitOriginal(leader *server) {
 	s := d.s
 	d.awaitEntry(leader, s.end, fmt.Sprintf("%s has entry %d of term %d, which no line of its leader %s has shown", d.c.NameOf(s.id), s.end, leader.term, d.c.NameOf(leader.id)))
