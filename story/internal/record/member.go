@@ -236,6 +236,9 @@ func (m *Member) seeRole(o *Observation) {
 		m.Heard, m.Alone = o.Place, Series{}
 	case ReachedPeer:
 		m.Heard = o.Place
+		if o.Note.Kind == spec.HearsLeader { // in a log with only warnings, no other line shows that it has a leader again
+			m.Alone = Series{}
+		}
 	case HadNoLeader:
 		m.isAlone(o)
 	}

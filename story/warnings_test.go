@@ -1,0 +1,35 @@
+package story_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/health"
+)
+
+// lastWarnings returns the last n warnings and errors of each log in a recording of hashicorp/raft. They do not name their writer,
+// and show no election.
+func lastWarnings(t *testing.T, truthFile string, n int) []file {
+	isRoutine := func(line string) bool { return !strings.Contains(line, "[WARN]") && !strings.Contains(line, "[ERROR]") }
+	logs := logsBeside(t, truthFile)
+	for k := range logs {
+		lines := slices.DeleteFunc(logs[k].lines, isRoutine)
+		logs[k].lines = lines[max(0, len(lines)-n):]
+	}
+	return logs
+}
+
+// TestRefusingAVoteShowsALeader: n1 was cut off. n3 missed it, and then rejected its pre-votes because n2 led.
+func TestRefusingAVoteShowsALeader(t *testing.T) {
+	logs := lastWarnings(t, "../samples/hashicorp/nomad-1.11-healthy-debug/truth.txt", 40)
+	require.Equal(t, health.Unknown, reportsOn(t, logs)[0].Health.Word())
+	require.NotContains(t, summaryOf(t, logs), "n3 has had no leader")
+
+	for _, second := range []string{"39", "41", "43"} {
+		logs[2].lines = append(logs[2].lines, "2026-12-26T02:53:"+second+".500Z [WARN]  nomad.raft: Election timeout reached, restarting election")
+	}
+	require.Contains(t, summaryOf(t, logs), "n3 has had no leader")
+}
