@@ -33,3 +33,16 @@ func TestRefusingAVoteShowsALeader(t *testing.T) {
 	}
 	require.Contains(t, summaryOf(t, logs), "n3 has had no leader")
 }
+
+// TestOneFaultUnderTwoNames: n3 is cut off, and the leader n2 misses it as 127.0.0.13. The log of n3 names both other addresses.
+func TestOneFaultUnderTwoNames(t *testing.T) {
+	logs := lastWarnings(t, "testdata/recordings/nomad-faults/truth.txt", 14)
+	require.Equal(t, []outcome{{health.Degraded, 0}}, outcomesIn(reportsOn(t, logs)))
+
+	// If n3 misses 127.0.0.13 too, they are two servers.
+	otherPeer := strings.NewReplacer("127.0.0.11", "127.0.0.13", "ee4d1703-ea9c-0b41-6675-c8eeda080df7", "506b4cc4-05e2-27a3-9b5e-ea646935222a")
+	for k, line := range logs[2].lines {
+		logs[2].lines[k] = otherPeer.Replace(line)
+	}
+	require.Contains(t, summaryOf(t, logs), "what is wrong with n3 and 127.0.0.13:4647")
+}

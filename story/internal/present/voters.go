@@ -134,6 +134,12 @@ func (c *Cluster) replaceMemberWithoutLog(now *State, writer health.Member) {
 		seemsAway := m.Condition == health.Absent || isAway && c.isUnheard(s)
 		return seemsAway == isAway
 	}
+	if writer.Condition == health.Adrift && now.Leader != "" {
+		// It is none of the peers that it names. If only one member is left and is missed, that is the same fault and not a second one.
+		if left := c.where(c.named[writer.Name].mayBe); len(left) == 1 && now.isAway(left[0]) {
+			isLike = func(m health.Member) bool { return m.Name == left[0].name }
+		}
+	}
 	if k := slices.IndexFunc(now.Members, isLike); k >= 0 {
 		now.Members[k] = writer
 	} else if !isAway { // otherwise it is the one that was removed
