@@ -46,3 +46,11 @@ func TestOneFaultUnderTwoNames(t *testing.T) {
 	}
 	require.Contains(t, summaryOf(t, logs), "what is wrong with n3 and 127.0.0.13:4647")
 }
+
+// TestFormerLeaderIsNotItsSuccessor: n1 led and was restarted. Then n1 and n2 both name 127.0.0.12 as the leader, but only n2 goes on
+// to write lines that only a leader writes.
+func TestFormerLeaderIsNotItsSuccessor(t *testing.T) {
+	summary := summaryOf(t, lastWarnings(t, "testdata/recordings/nomad-faults/truth.txt", 14))
+	require.NotContains(t, summary, "is the log of n1")
+	require.Contains(t, summary, "is the log of n2 (the lines call it 127.0.0.12:4647)")
+}

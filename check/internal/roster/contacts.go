@@ -30,8 +30,9 @@ var contactOfNote = map[spec.NoteKind]contact{
 // collectContact notes what a line shows of a peer. group may be nil.
 func (s *survey) collectContact(a *spec.Action, group *spec.Group, isStep bool) {
 	if a.Note.Leader != spec.Nil && group != nil {
-		s.leaders[group.NameOf(a.Note.Leader)] = true
-		s.noteContact(group.NameOf(a.Note.Leader), named)
+		s.lastLeader = group.NameOf(a.Note.Leader)
+		s.leaders[s.lastLeader] = true
+		s.noteContact(s.lastLeader, named)
 	}
 	peer, c := a.Note.Peer, contactOfNote[a.Note.Kind]
 	if isStep && a.Kind == spec.Receive {

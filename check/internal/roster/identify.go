@@ -135,10 +135,10 @@ func (c *Cluster) otherEndOfCut(l anonymous, strangers []*stranger) *stranger {
 	return nil
 }
 
-// ownLeader returns the leader that a log names, if it also has lines that only a leader writes. Without a step, it has kept its
-// role all along. Otherwise it returns nil.
+// ownLeader returns the leader that a log names, if a line that only a leader writes comes later. Otherwise it returns nil:
+// a log with only warnings does not show that a leader has stepped down, and now names its successor.
 func (l anonymous) ownLeader(strangers []*stranger) *stranger {
-	if l.server == nil || len(l.server.sum.leaders) != 2 || !l.server.sum.leaders[unnamed] {
+	if l.server == nil || len(l.server.sum.leaders) != 2 || l.server.sum.lastLeader != unnamed {
 		return nil
 	}
 	for _, m := range strangers {
