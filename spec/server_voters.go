@@ -99,6 +99,7 @@ func (v *voters) changeSuffrage(change Suffrage, at Ref) {
 type votersInUse struct {
 	config     ConfigID // 0 if unknown
 	upTo       uint64   // see [Machine.inUseUpTo]
+	lasting    Tip      // see [Machine.lastingLog]
 	hasChanged bool     // it has had other voters since its last start
 	wereTold   bool     // these have come from the group, and not from whoever started the server
 	isJoining  bool     // it was started with other voters than the group, and has not shown the voters of its log since
@@ -121,4 +122,6 @@ func (u *votersInUse) compareWithLog(areDue Truth, lags bool) {
 }
 
 // keep remembers a state for the comparison with the next one.
-func (u *votersInUse) keep(c ConfigID, upTo uint64) { u.config, u.upTo = c, upTo }
+func (u *votersInUse) keep(c ConfigID, upTo uint64, lasting Tip) {
+	u.config, u.upTo, u.lasting = c, upTo, lasting
+}

@@ -79,7 +79,7 @@ func (m *Machine) claimVotersInUse(s *server, c *State) {
 	}
 	used.compareWithLog(truth, truth == Fails && m.mayLag(s, c, &due))
 	m.checkUsesConfigOfLog(s, c, due, truth)
-	used.keep(c.Config, m.inUseUpTo(s, c))
+	used.keep(c.Config, m.inUseUpTo(s, c), m.lastingLog(s, c))
 }
 
 // startsAsNewcomer reports whether s starts with voters that come from whoever has started it, and are not the group's first ones.
@@ -158,7 +158,8 @@ func (m *Machine) checkVotersMoveForward(s *server, c *State) {
 	}
 	from := min(was.upTo, m.bootstrapEnd) // until it has used the bootstrapped entries, any voters may come from those
 	source, isInLog := m.configBetween(log, from, log.Index, c.Config)
-	left, isKept := m.configBetween(log, 0, log.Index, was.config)
+	kept, _ := m.Lineage.Common(was.lasting, log) // any later entry may be another one, or may have been dropped and taken again
+	left, isKept := m.configBetween(log, 0, kept.Index, was.config)
 	if isInLog.And(isKept) != Holds || left.tip.Index < source.tip.Index {
 		return
 	}
@@ -210,9 +211,7 @@ func (m *Machine) inUseUpTo(s *server, c *State) uint64 {
 		return c.AppliedIndex
 	}
 	index := c.CommitIndex
-	if c.Role != Leader && s.stored.Has&HasLastIndex != 0 { // a follower may wait for its disk
-		disk := Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)}
-		stored, _ := m.Lineage.Common(s.logs.lastShown().Base, disk)
+	if stored, mayLag := m.storedLogOfFollower(s, c); mayLag { // it may wait for its disk
 		index = min(index, stored.Index)
 	}
 	if index > c.SnapshotIndex { // it may switch just after it has committed the entry
@@ -222,6 +221,24 @@ func (m *Machine) inUseUpTo(s *server, c *State) uint64 {
 		index = max(index+1, m.firstIndexOfOwnTerm(s)) - 1
 	}
 	return index
+}
+
+// storedLogOfFollower returns the part of its log that s has on its disk, if the state c shows that and is no leader's.
+func (m *Machine) storedLogOfFollower(s *server, c *State) (stored Tip, isShown bool) {
+	if c.Role == Leader || s.stored.Has&HasLastIndex == 0 {
+		return Tip{}, false
+	}
+	stored, _ = m.Lineage.Common(s.logs.lastShown().Base, Tip{s.stored.LastIndex, m.Lineage.Find(s.stored.LastTerm)})
+	return stored, true
+}
+
+// lastingLog returns the part of the log in the state c that a failed write cannot drop.
+func (m *Machine) lastingLog(s *server, c *State) Tip {
+	log := s.logs.lastShown().Base
+	if stored, isShown := m.storedLogOfFollower(s, c); isShown {
+		log, _ = m.Lineage.At(log, min(max(stored.Index, c.CommitIndex), log.Index))
+	}
+	return log
 }
 
 // endConfigLag makes s count majorities by the last configuration in its log, if its previous state lagged behind that entry and its

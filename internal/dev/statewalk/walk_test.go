@@ -59,7 +59,7 @@ func TestWalksConform(t *testing.T) {
 		count = map[bool]int{true: 30, false: 1000}[testing.Short()]
 	}
 	begin, taken := starter(t), map[string]int{}
-	seeds := []int{226, 345, 1018, 1814} // each has a rare state, such as one with two steps
+	seeds := []int{226, 283, 345, 829, 843, 1018, 1814} // each has a rare state, such as one with two steps
 	for i := range count {
 		seeds = append(seeds, *firstSeed+i)
 	}
