@@ -54,3 +54,18 @@ func TestFormerLeaderIsNotItsSuccessor(t *testing.T) {
 	require.NotContains(t, summary, "is the log of n1")
 	require.Contains(t, summary, "is the log of n2 (the lines call it 127.0.0.12:4647)")
 }
+
+// TestLeaderThatNamesItself: a sitting leader of real Consul rejects a vote after its last leader's line, and no other log fits.
+func TestLeaderThatNamesItself(t *testing.T) {
+	warning := func(second, text string) string {
+		return "2026-12-26T12:40:" + second + "Z [WARN]  agent.server.raft: " + text
+	}
+	logs := []file{
+		{"n1.log", []string{
+			warning("06.870", "failed to contact: server-id=8a1f03e8-974d-2f5e-8dcd-8aaacf63ff9f time=2.004767767s"),
+			warning("07.804", "rejecting vote request since we have a leader: from=127.0.0.12:8300 leader=127.0.0.11:8300"),
+		}},
+		{"n2.log", []string{warning("07.783", "heartbeat timeout reached, starting election: last-leader=127.0.0.11:8300")}},
+	}
+	require.Contains(t, summaryOf(t, logs), "is the log of n1 (the lines call it 127.0.0.11:8300)")
+}

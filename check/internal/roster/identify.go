@@ -48,7 +48,7 @@ func (c *Cluster) identify(empty []*Log) (guesses assume.List) {
 	strangers := c.strangers()
 	members := make([]*stranger, len(logs))
 	for k, l := range logs {
-		members[k] = cmp.Or(c.missedByAllOthers(l, strangers), c.otherEndOfCut(l, strangers), l.ownLeader(strangers))
+		members[k] = cmp.Or(c.missedByAllOthers(l, strangers), c.otherEndOfCut(l, strangers), c.ownLeader(l, strangers))
 	}
 	for k, l := range logs { // only now, so that no guess rests on another
 		guesses = append(guesses, c.attribute(l, members[k], strangers)...)
@@ -135,16 +135,29 @@ func (c *Cluster) otherEndOfCut(l anonymous, strangers []*stranger) *stranger {
 	return nil
 }
 
-// ownLeader returns the leader that a log names, if a line that only a leader writes comes later. Otherwise it returns nil:
-// a log with only warnings does not show that a leader has stepped down, and now names its successor.
-func (l anonymous) ownLeader(strangers []*stranger) *stranger {
-	if l.server == nil || len(l.server.sum.leaders) != 2 || l.server.sum.lastLeader != unnamed {
+// ownLeader returns the leader that a log seems to be from, or nil. A log with only warnings does not show that a leader has stepped
+// down, and now names its successor. So of two logs that seem to be that leader's, the one counts that still has a leader's lines.
+func (c *Cluster) ownLeader(l anonymous, strangers []*stranger) *stranger {
+	if l.server == nil {
+		return nil
+	}
+	leader := l.server.namedLeader(strangers)
+	stillLeads := func(s *Server) bool { return s.sum.lastLeader == unnamed && s.namedLeader(strangers) == leader }
+	if !stillLeads(l.server) && slices.ContainsFunc(c.Servers, stillLeads) {
+		return nil
+	}
+	return leader
+}
+
+// namedLeader returns the only leader that a log names, if it also has lines that only a leader writes. Otherwise it returns nil.
+func (s *Server) namedLeader(strangers []*stranger) *stranger {
+	if len(s.sum.leaders) != 2 || !s.sum.leaders[unnamed] {
 		return nil
 	}
 	for _, m := range strangers {
 		// A log with only warnings hides an election, but no server misses or hears itself.
-		isPeer := max(l.server.sum.contacts[m.Address], l.server.sum.contacts[m.ID]) > named
-		if l.server.sum.leaders[m.Address] && !isPeer {
+		isPeer := max(s.sum.contacts[m.Address], s.sum.contacts[m.ID]) > named
+		if s.sum.leaders[m.Address] && !isPeer {
 			return m
 		}
 	}
