@@ -155,7 +155,10 @@ func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 
 // doubtTie doubts a finding that needs the order of two lines with the same time, and the later ones, which may follow from it.
 func (t *trial) doubtTie(f *Finding, a *spec.Action) {
-	if a.Flags&spec.Unplaced != 0 && !t.group.Apart {
+	g := t.group
+	isTiedState := g.OfStates && a.Flags&spec.Unplaced != 0 && !g.Apart
+	isTiedEvent := g.Plain && g.Conventions.Holds(conventions.InOrder) && conventions.IsTied(&g.Recording)
+	if isTiedState || isTiedEvent {
 		t.isMisplaced = true
 	}
 	if t.isMisplaced {

@@ -88,7 +88,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 	if f.strength < certain && t.hasLostLine {
 		f.Doubt("a line that is missing or could not be read explains it")
 	}
-	if f.strength < certain && t.group.OfStates {
+	if f.strength < certain {
 		t.doubtTie(f, a)
 	}
 	if f.strength < certain {

@@ -26,6 +26,7 @@ type Recording struct {
 	hasWholeStates, logsFollowWrites, hasHiddenCopy bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
+	isTied     bool   `state:"-"`
 }
 
 // DeclareFallingCommits records whether the header itself has commitMayFall. The default profile has it only for recorded requests.
@@ -85,6 +86,12 @@ func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
 
 // NoteOpenCommit notes that the commit on the current line may have copies whose handlers have logged their states before they wrote them.
 func NoteOpenCommit(r *Recording, line uint64) { r.openCommit = line }
+
+// NoteTie notes whether the next line of another file has the time of the current one.
+func NoteTie(r *Recording, isTied bool) { r.isTied = isTied }
+
+// IsTied reports what [NoteTie] was last told.
+func IsTied(r *Recording) bool { return r.isTied }
 
 // NoteHiddenCopy notes a line that handles a leader's request, and shows neither the answer nor the log.
 func NoteHiddenCopy(r *Recording) { r.hasHiddenCopy = true }

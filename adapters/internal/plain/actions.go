@@ -112,7 +112,7 @@ func (d *decoder) testNewTerm() {
 	showsSends := d.c.hasSent(spec.RequestVoteRequest)
 	switch {
 	case sender == nil || !showsSends && !d.l.isAfterStep():
-	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term:
+	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term && !sender.hasAnnounced(s.term):
 		if !d.c.Counted {
 			sender.quotedTerm = max(sender.quotedTerm, s.term)
 		}
@@ -122,9 +122,17 @@ func (d *decoder) testNewTerm() {
 	}
 }
 
-// settleQuotedTerm ends that doubt once the sender has the term, if its lines may be late.
+// settleQuotedTerm ends that doubt at a line of the sender that reaches the term, if its lines may be late. That line may precede its step.
 func (d *decoder) settleQuotedTerm() {
-	if s := d.s; s.quotedTerm != 0 && s.quotedTerm <= max(s.term, s.heard) {
+	s := d.s
+	if s.quotedTerm == 0 {
+		return
+	}
+	reached := max(s.term, d.termOnLine(), d.l.number[names.MessageTerm])
+	if d.l.event.Step == names.Timeout && d.use.announces != spec.Fails {
+		reached++
+	}
+	if s.quotedTerm <= reached {
 		s.quotedTerm = 0
 		conventions.Settle(&d.c.Recording, unsentTerm(s))
 	}

@@ -21,7 +21,11 @@ func hasStateBefore(line gjson.Result) bool {
 // A Restart may show the state of either process there.
 func (d *decoder) takeBefore() {
 	l, s := d.l, d.s
-	if !l.hasBefore || !d.isAction() || l.event.Step.Topic() == names.OfProcess {
+	if l.event.Step.Topic() == names.OfProcess {
+		s.restartedIn = s.term
+		return
+	}
+	if !l.hasBefore || !d.isAction() {
 		return
 	}
 	c := d.valuesBefore()
@@ -34,7 +38,7 @@ func (d *decoder) takeBefore() {
 	if !has(&c, spec.HasTerm) || c.VotedFor == s.vote || c.VotedFor == spec.Nil && mayVoteWithin {
 		forget(&c, spec.HasVote)
 	}
-	if !has(&c, spec.HasTerm) || s.mayHaveHadRole(c) {
+	if !has(&c, spec.HasTerm) || s.explainsRole(c) {
 		forget(&c, spec.HasRole)
 	}
 	if c.CommitIndex <= s.commit {
@@ -46,15 +50,17 @@ func (d *decoder) takeBefore() {
 	}
 }
 
-// mayHaveHadRole reports whether the lines of s explain the role in c, now or earlier in its term.
-func (s *server) mayHaveHadRole(c spec.State) bool {
+// explainsRole reports whether the lines of s explain the role in that state c, now or earlier in its term.
+func (s *server) explainsRole(c spec.State) bool {
 	switch c.Role {
+	case s.role: // the caller may already have raised the term
+		return true
 	case spec.Follower:
-		return s.role == spec.Follower || s.stood != c.CurrentTerm
+		return s.stood != c.CurrentTerm
 	case spec.Candidate:
 		return s.stood == c.CurrentTerm || s.timedOut // its election may only be announced so far
-	case spec.Leader:
-		return s.led == c.CurrentTerm
+	case spec.Leader: // no function outlasts its process
+		return s.led == c.CurrentTerm && s.restartedIn < s.led
 	}
 	return true // a pre-vote needs no line
 }
