@@ -40,6 +40,7 @@ func (at standing) after(a *spec.Action) (_ standing, role spec.Role) {
 // causes is what the events that were taken have shown in a group.
 type causes struct {
 	leader standing // the highest of the latest one
+	commit uint64   // the highest of any server
 	sent   mail     // by their fingerprints, and by their envelopes
 	logged uint64   // the kinds of messages whose sends have had lines, by bit
 	whole  uint64   // those that have had the same fields at both ends
@@ -65,6 +66,7 @@ func (m *Merge) noteCauses(s *stream) {
 		return
 	}
 	now, role := s.standing.after(s.line.Action)
+	c.commit = max(c.commit, now.commit)
 	if s.standing = now; role == spec.Leader && now.term >= c.leader.term {
 		c.leader = standing{term: now.term, commit: max(now.commit, c.leader.commit), end: now.end}
 	}
@@ -167,6 +169,8 @@ func (c *causes) readinessOfReceipt(msg *spec.Message, sender *stream) readiness
 		return lacksCause
 	case c.sent.find(envelope(*msg)) != nil, c.sent.find(envelope(toAll)) != nil:
 		return isReady
+	case msg.Type == spec.AppendEntriesRequest && (c.leader.term < msg.Term || c.commit < msg.Commit): // its sender has yet to win, or to commit
+		return lacksCause
 	case c.logged&kind == 0:
 		return mayLackSend
 	}

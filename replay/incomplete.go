@@ -161,7 +161,7 @@ func (t *trial) doubtTie(f *Finding, a *spec.Action) {
 	if isTiedState || isTiedEvent {
 		t.isMisplaced = true
 	}
-	if t.isMisplaced {
+	if t.isMisplaced && (g.OfStates || f.Rule != spec.RoleGraph) { // the events of one server show its roles
 		f.Doubt("two files have lines with the same time, which happened in the other order; write a finer time")
 	}
 }

@@ -102,9 +102,7 @@ func (r *reader) noteRecording(l *line, text []byte) {
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
 	}
 	switch {
-	case r.keepsStates, r.areEvents[ofState]:
-	case l.shape == ofHeader: // only the reader of states allows for equal times
-		r.keepsStates = gjson.GetBytes(text, "conventions.inOrder").Bool()
+	case r.keepsStates, r.areEvents[ofState], l.shape == ofHeader:
 	case l.shape != ofState:
 		r.keepsStates, r.hasMarker = l.isOnlyOfCalls(text), r.hasMarker || l.shape == ofCall
 	case l.hasKeysOfRecording(), r.hasMarker && l.hasTermOfState():

@@ -125,7 +125,7 @@ func (d *decoder) testNewTerm() {
 // settleQuotedTerm ends that doubt at a line of the sender that reaches the term, if its lines may be late. That line may precede its step.
 func (d *decoder) settleQuotedTerm() {
 	s := d.s
-	if s.quotedTerm == 0 {
+	if s.quotedTerm == 0 || d.l.pre { // the term of a pre-vote has not begun
 		return
 	}
 	reached := max(s.term, d.termOnLine(), d.l.number[names.MessageTerm])

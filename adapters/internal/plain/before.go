@@ -21,11 +21,11 @@ func hasStateBefore(line gjson.Result) bool {
 // A Restart may show the state of either process there.
 func (d *decoder) takeBefore() {
 	l, s := d.l, d.s
-	if l.event.Step.Topic() == names.OfProcess {
+	isOfProcess := l.event.Step.Topic() == names.OfProcess
+	if isOfProcess && l.event.Step != names.Stop { // a function may still return after that
 		s.restartedIn = s.term
-		return
 	}
-	if !l.hasBefore || !d.isAction() {
+	if !l.hasBefore || !d.isAction() || isOfProcess {
 		return
 	}
 	c := d.valuesBefore()
