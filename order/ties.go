@@ -169,10 +169,15 @@ func (c *causes) readinessOfReceipt(msg *spec.Message, sender *stream) readiness
 		return lacksCause
 	case c.sent.find(envelope(*msg)) != nil, c.sent.find(envelope(toAll)) != nil:
 		return isReady
-	case msg.Type == spec.AppendEntriesRequest && (c.leader.term < msg.Term || c.commit < msg.Commit): // its sender has yet to win, or to commit
+	case msg.Type == spec.AppendEntriesRequest && c.lacksWinOrCommit(msg):
 		return lacksCause
 	case c.logged&kind == 0:
 		return mayLackSend
 	}
 	return lacksCause
+}
+
+// lacksWinOrCommit reports whether the sender of a request has yet to show the win or the commit behind it. Some programs log no commits.
+func (c *causes) lacksWinOrCommit(request *spec.Message) bool {
+	return c.leader.term < request.Term || c.commit != 0 && c.commit < request.Commit
 }

@@ -47,9 +47,9 @@ type keptLine struct {
 
 // survey takes what a line says about the reader that its input needs.
 func (r *reader) survey(l *line, text []byte) {
-	r.noteRecording(l, text)
 	o := &r.opening
 	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
+	r.noteRecording(l, text)
 	if o.isOpen && o.isWholeRun {
 		o.followWrappers(l, text)
 	}

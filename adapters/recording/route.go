@@ -97,15 +97,19 @@ func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, nam
 
 // noteRecording looks for a line that fits only a recording, until the input turns out to have events.
 func (r *reader) noteRecording(l *line, text []byte) {
+	var isBootstrapped bool // no action has brought its first entries
 	if isStep := l.shape != ofHeader && l.shape != ofOther; isStep && !r.hasBegun {
 		r.beginsWithLog = l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "0.term").Uint() > 0
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
+		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !l.isAction && !l.hasMessage
 	}
 	switch {
-	case r.keepsStates, r.areEvents[ofState], l.shape == ofHeader:
+	case r.keepsStates, r.areEvents[ofState]:
+	case l.shape == ofHeader: // only the reader of states knows a bootstrapped log
+		r.keepsStates = gjson.GetBytes(text, "profile.bootstrapTerm").Uint() > 0
 	case l.shape != ofState:
 		r.keepsStates, r.hasMarker = l.isOnlyOfCalls(text), r.hasMarker || l.shape == ofCall
-	case l.hasKeysOfRecording(), r.hasMarker && l.hasTermOfState():
+	case l.hasKeysOfRecording(), r.hasMarker && l.hasTermOfState(), isBootstrapped:
 		r.keepsStates = true
 	case l.hasUnnamedStep():
 		r.keepsStates, r.keepsByLabels = true, true

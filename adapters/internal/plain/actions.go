@@ -125,12 +125,16 @@ func (d *decoder) testNewTerm() {
 // settleQuotedTerm ends that doubt at a line of the sender that reaches the term, if its lines may be late. That line may precede its step.
 func (d *decoder) settleQuotedTerm() {
 	s := d.s
-	if s.quotedTerm == 0 || d.l.pre { // the term of a pre-vote has not begun
+	if s.quotedTerm == 0 {
 		return
 	}
-	reached := max(s.term, d.termOnLine(), d.l.number[names.MessageTerm])
-	if d.l.event.Step == names.Timeout && d.use.announces != spec.Fails {
-		reached++
+	reached := max(s.term, d.l.number[names.OwnTerm])
+	switch {
+	case d.l.pre: // its term has not begun
+	case d.l.event.Step == names.Timeout && d.use.announces != spec.Fails:
+		reached = max(reached, d.termOnLine()) + 1
+	default:
+		reached = max(reached, d.termOnLine(), d.l.number[names.MessageTerm])
 	}
 	if s.quotedTerm <= reached {
 		s.quotedTerm = 0
