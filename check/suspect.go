@@ -41,5 +41,6 @@ func (s *shownSteps) follow(a *spec.Action) {
 func (s *shownSteps) suspect(f *report.Finding, g *spec.Group) bool {
 	kind, isListed := excusingLines[f.Rule]
 	isOfCommit := f.Rule == spec.CommitCurrentTerm || f.Rule == spec.FollowerCommitTold
-	return isListed && !f.Open && s.firstEntry == 1 && g.Conventions.Holds(kind) && (s.heartbeats || !isOfCommit)
+	showsKind := isListed && g.Conventions.Holds(kind) && (s.heartbeats || !isOfCommit)
+	return showsKind && !f.Open && s.firstEntry == 1
 }

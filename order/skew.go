@@ -21,7 +21,9 @@ func (m *Merge) beforeReceipt(best int) int {
 	next := best
 	for i := range m.streams {
 		s := &m.streams[i]
-		if s.line != nil && s.enters == 0 && (next == best || m.before(s, &m.streams[next])) && !m.awaitsSend(s) {
+		mayGo := s.line != nil && s.enters == 0
+		isOldest := mayGo && (next == best || m.before(s, &m.streams[next]))
+		if isOldest && !m.awaitsSend(s) {
 			next = i
 		}
 	}

@@ -66,7 +66,8 @@ func (m *Machine) decideMissing() {
 	x.oneEndOfMessages = m.reading == LinesMissing && !x.linesOf(ShowsSends)
 	x.wholeMessages = x.linesOf(ShowsReceives) && !x.oneEndOfMessages
 	x.impliedMessages = g.Implied != 0
-	x.causes = !x.impliedMessages || x.order && (g.OfStates || !g.Plain) || x.lostLines || x.linesOf(ShowsReceives)
+	areEvents := g.Plain && !g.OfStates
+	x.causes = !x.impliedMessages || x.order && !areEvents || x.lostLines || x.linesOf(ShowsReceives)
 	x.causesOfState = x.causes || !m.lineIsState
 	x.byAuthorsChoice = g.Recorded || x.impliedMessages
 }

@@ -79,7 +79,8 @@ func (d *decoder) leavesElectionToOwnFile(s *server) bool {
 // implyVoteRequest adds the request of a candidate whose election is left to its own file, if the current server may vote for it and no line shows the request.
 func (d *decoder) implyVoteRequest(s *server) {
 	l := d.l
-	mayVote := l.grantsVote() || l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s || d.named(names.Vote) == s
+	answersIt := l.event.Step == names.RequestVote && l.event.Response && d.named(names.To) == s
+	mayVote := l.grantsVote() || answersIt || d.named(names.Vote) == s
 	showsRequest := l.event.Receives && l.hasPeer() && (d.termIsSure() || l.result == spec.Holds)
 	d.testHiddenOffer(s)
 	if mayVote && !showsRequest && s.askedOthers <= s.term && !d.isScout {

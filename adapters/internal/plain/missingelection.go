@@ -45,9 +45,11 @@ func (d *decoder) testTermHasElection() {
 	if term <= max(d.shared().highestTerm, 1) || l.has(names.MessageTerm) || l.role > spec.Follower || !d.isAction() {
 		return
 	}
-	follows := l.stepsDown() || e.Receives && !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
+	bringsTerm := !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
+	follows := l.stepsDown() || e.Receives && bringsTerm
+	showsEachElection := d.c.Counted && d.c.isReadFromStart && d.shared().campaigns
 	mayHaveBegun := term <= d.shared().blindTerm || d.c.announcersOf(term) > 0
-	if !follows || !d.c.Counted || !d.c.isReadFromStart || !d.shared().campaigns || mayHaveBegun {
+	if !follows || !showsEachElection || mayHaveBegun {
 		return
 	}
 	d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))

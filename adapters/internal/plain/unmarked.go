@@ -124,7 +124,9 @@ func (d *decoder) markPreVote() {
 	if e.Step == names.Timeout && l.namesAction() && !l.pre {
 		d.followPreCandidate()
 	}
-	if !isOfElection || d.heads.signs.hasMarks || l.pre || !d.isAction() || !l.has(names.Vote) || l.has(names.MessageTerm) {
+	isUnmarked := isOfElection && !d.heads.signs.hasMarks && !l.pre
+	showsOnlyState := l.has(names.Vote) && !l.has(names.MessageTerm)
+	if !isUnmarked || !showsOnlyState || !d.isAction() {
 		return
 	}
 	defer d.doubtGrant()
@@ -186,5 +188,6 @@ func (l *line) hasMark() bool { return (l.pre || l.has(names.PreVote)) && l.even
 func (d *decoder) mayGrantPreVote(asker *server, term uint64) bool {
 	asked := asker.timeouts.askedAbout
 	mayComeLater := !d.knowsOrder() && asker.stood != max(term, 1)
-	return term < asked || term == asked && asked != 0 && isNobody(d.l.text(names.Vote)) || asker.id == spec.Nil || mayComeLater
+	hasFreeVote := term == asked && asked != 0 && isNobody(d.l.text(names.Vote))
+	return term < asked || hasFreeVote || asker.id == spec.Nil || mayComeLater
 }
