@@ -213,7 +213,8 @@ func (s *Source) nextLine(rec *Record) bool {
 	if !ok {
 		return s.unfinished(rec)
 	}
-	m := s.countLine()
+	var m lines.Mark
+	s.countLine(&m)
 	rec.Ref, rec.Aside, rec.Time, rec.Origin = MakeRef(s.number, m.Number), "", m.Time, s.origin
 	rec.Flaws, rec.continues = flaws|Flaws(m.Flaws&^spool.Continues), m.Flaws&spool.Continues != 0
 	rec.Skipped, rec.SkippedBytes = uint64(m.Skipped), uint64(m.SkippedBytes)
@@ -233,16 +234,16 @@ func (s *Source) nextLine(rec *Record) bool {
 	return true
 }
 
-// countLine counts a line that was cut off, and returns its mark.
-func (s *Source) countLine() lines.Mark {
+// countLine counts a line that was cut off, and fills in its empty mark. To return that would cost 1% of a check.
+func (s *Source) countLine(m *lines.Mark) {
 	s.line++
 	if s.mark == nil {
-		return lines.Mark{Number: s.line}
+		m.Number = s.line
+		return
 	}
-	m := s.nextMark()
+	*m = s.nextMark()
 	s.line += uint64(m.Skipped)
 	s.raw.n += int64(m.SkippedBytes)
-	return m
 }
 
 func (s *Source) nextMark() lines.Mark {
