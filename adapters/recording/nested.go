@@ -14,7 +14,8 @@ import (
 )
 
 // A native action has its state under "after", and an event may have it there too. In a whole run, the messages among the first lines tell
-// the two apart. Elsewhere they stay native, since the reader of events would excuse values that "after" rules out.
+// the two apart, and so does a Timeout without a vote. Elsewhere they stay native, since the reader of events would excuse values that
+// "after" rules out.
 
 // isNestedEvent reports whether a line has a state under "after", and an action or a message that only events have.
 func isNestedEvent(line gjson.Result) bool {
@@ -48,25 +49,50 @@ func isOnlyNative(text []byte) bool {
 	return line.Get("message.term").Exists() || nativePath(line) != ""
 }
 
-func isOnlyNestedEvent(text []byte) bool {
+func (o *opening) isOnlyNestedEvent(text []byte) bool {
 	line := gjson.ParseBytes(text)
-	return isNestedEvent(line) || hidesRequest(line) || line.Get("after.log").Exists() // no native action has a whole log
+	hasLog := line.Get("after.log").Exists() // no native action has a whole log
+	return isNestedEvent(line) || hidesRequest(line) || hasLog || castsNoVote(line) && !o.hasProfile
+}
+
+// castsNoVote reports whether a line is the Timeout of raft.tla. A native one votes for its server, unless a profile says otherwise.
+func castsNoVote(line gjson.Result) bool {
+	return line.Get("action").Str == "Timeout" && line.Get("after.role").Str == "Candidate" && line.Get("after.votedFor").Raw == "null"
 }
 
 // isWholeRun reports whether the flags or a header declare one.
 func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
 
-// readsNestedEvents reports whether those lines are events. By itself, the file of one server stays native, as those of the others may.
-func (r *reader) readsNestedEvents() bool {
-	return r.hasNestedEvents && (r.in.IsMember || r.hasSeveralServers) && r.isWholeRun()
+// readsNestedEvents reports whether those lines are events.
+func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWholeRun() }
+
+// followNested takes one of the first lines of a live input. Until one of them decides, they are checked as native actions, and kept.
+func (r *reader) followNested(rec *ingest.Record) {
+	o := &r.opening
+	line := gjson.ParseBytes(rec.Data)
+	o.undecided, o.hasProfile = o.undecided-1, o.hasProfile || line.Get("profile").Exists()
+	switch {
+	case r.in.IsMember, r.seen[ofState], r.seen[ofEvent], r.seen[ofCall], isOnlyNative(rec.Data):
+		o.undecided, o.actions = 0, nil
+	case !r.isWholeRun() || !line.Get("action").Exists():
+	case o.isOnlyNestedEvent(rec.Data):
+		r.takeOverFromActions()
+	default:
+		o.actions = append(o.actions, keptLine{bytes.Clone(rec.Data), rec.Ref})
+	}
 }
 
-func namesSeveralServers(head [][]byte) bool {
-	servers := map[string]bool{"": true}
-	for _, text := range head {
-		servers[gjson.GetBytes(text, "server").Raw] = true
+// takeOverFromActions gives the groups to the reader of events, and lets it learn from the lines so far.
+func (r *reader) takeOverFromActions() {
+	r.hasNestedEvents, r.seen[ofAction] = true, false
+	for _, g := range r.in.Groups.List {
+		g.Recorded = false
+		r.events.TakeOver(g.Name, false)
 	}
-	return len(servers) > 2
+	for _, kept := range r.opening.actions {
+		r.reread(kept)
+	}
+	r.opening.undecided, r.opening.actions = 0, nil
 }
 
 // doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
@@ -86,6 +112,9 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 // doubtNativeValue prevents a pass if a later event has a value that its reader leaves out.
 func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
 	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
+	if mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
+		out.Mistakes = append(out.Mistakes, nativeAmongEvents)
+	}
 	if !mayHave("stateHash") && !mayHave("config") {
 		return
 	}
@@ -95,6 +124,11 @@ func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
 			Text: `"` + path + `" is checked only in the native format, which has each message under "message", with "term"`,
 		})
 	}
+}
+
+var nativeAmongEvents = adapters.Mistake{
+	Rule: adapters.UnknownKey, About: "native message",
+	Text: `this line has a native message, and earlier ones were read as events; if all are native, name their profile in the header`,
 }
 
 // followWrappers takes one of the first lines. If events have their states under some key, a line with an unknown event has too.

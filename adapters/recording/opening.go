@@ -28,6 +28,7 @@ type opening struct {
 	hasContradiction   bool   // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
 	lacksEffect        bool   // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun         bool   // by a header, which the reader may have yet to reach
+	hasProfile         bool   // likewise
 	hasExactTimeout    bool   // one has shown its candidate, or is marked as a pre-vote
 	hasStayedFollower  bool   // one has left a follower, so a grant may be that of a pre-vote
 	eventWrapper       string // the key under which an event has had its state
@@ -38,6 +39,8 @@ type opening struct {
 	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
 	config             string
 	lines              []keptLine
+	undecided          int        // how many more lines may show that those with "after" are events; see nested.go
+	actions            []keptLine // those so far
 }
 
 type keptLine struct {
@@ -49,6 +52,7 @@ type keptLine struct {
 func (r *reader) survey(l *line, text []byte) {
 	o := &r.opening
 	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
+	o.hasProfile = o.hasProfile || l.shape == ofHeader && gjson.GetBytes(text, "profile").Exists()
 	r.noteRecording(l, text)
 	if o.isOpen && o.isWholeRun {
 		o.followWrappers(l, text)
@@ -110,8 +114,10 @@ func (r *reader) LookAhead(head [][]byte) {
 		r.survey(&l, text)
 		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
 			r.mayBeNestedEvents = l.shape == ofAction && !slices.ContainsFunc(head, isOnlyNative)
-			r.hasSeveralServers = r.mayBeNestedEvents && namesSeveralServers(head)
-			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, isOnlyNestedEvent))
+			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, r.opening.isOnlyNestedEvent))
+			if r.hasNestedEvents || !r.mayBeNestedEvents {
+				r.opening.undecided = 0
+			}
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
