@@ -88,6 +88,10 @@ func (l *lines) followTransit(t *transit, term uint64) {
 	if !b.isWhole || !isRequest && !isAnswer {
 		return
 	}
+	if t.IsRefusal {
+		b.sent.add(outcome(&m, false))
+		return
+	}
 	if b.held == nil {
 		b.held = make(map[spec.ID]uint64)
 	}
@@ -121,11 +125,12 @@ func (l *lines) followTransit(t *transit, term uint64) {
 	}
 	isOwnAnswer := m.Success && m.From == m.To // a server may count itself without any send
 	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording, uint8(m.Type)) && !isOwnAnswer
-	wouldBeKnown := kind.hasLines && !b.sent.forgot
+	isGrant := m.Type == spec.RequestVoteResponse && m.Success // unlike entries, a vote that was refused is hardly granted later
+	wouldBeKnown := (kind.hasLines || isGrant) && !b.sent.forgot
 	if !isSure || !wouldBeKnown || l.mayBeIdleAnswer(&m) {
 		return
 	}
-	if !b.sent.has(key) && !b.sent.has(broadcast) {
+	if kind.hasLines && !b.sent.has(key) && !b.sent.has(broadcast) {
 		b.await(key, receipt{Message: m, at: at})
 	}
 	if l.hasEffect(&m) && !b.sent.has(outcome(&m, true)) {
@@ -153,7 +158,8 @@ func (b *sendBook) await(fingerprint uint64, r receipt) {
 	if b.unsent == nil {
 		b.unsent = make(map[uint64]receipt)
 	}
-	if b.unsent[fingerprint].at == 0 && len(b.unsent) < mostUnsent {
+	first := b.unsent[fingerprint]
+	if first.at == 0 && len(b.unsent) < mostUnsent || first.needsRefusal && !r.needsRefusal {
 		b.unsent[fingerprint] = r
 	}
 }

@@ -163,9 +163,9 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
 			firstTerm = term
 			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
-			if leader := m.leaderOf(term); leader != Nil {
-				m.server(leader).led.noteInherited(term, a.lastBefore(term))
-			}
+			m.noteInheritedBy(term, a)
+		case a.writesEntries() && a.Flags&Tentative == 0 && s.term.Lo.N == term: // likewise, since it has entered the highest term
+			m.noteInheritedBy(term, a)
 		}
 	}
 	if omitsCopies || term-firstTerm > maxImpliedTerms {
@@ -194,6 +194,13 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 		}
 		r.log = m.leaderLog(t, r.Entries)
 		m.allowHandling(&s.logs, &r)
+	}
+}
+
+// noteInheritedBy takes a follower's write of entries from the leader of a term. That leader's own entries begin after the older ones.
+func (m *Machine) noteInheritedBy(term uint64, a *Action) {
+	if leader := m.leaderOf(term); leader != Nil {
+		m.server(leader).led.noteInherited(term, a.lastBefore(term))
 	}
 }
 

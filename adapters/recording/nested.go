@@ -44,20 +44,62 @@ func nativePath(line gjson.Result) string {
 	return ""
 }
 
-func isOnlyNative(text []byte) bool {
-	line := gjson.ParseBytes(text)
-	return line.Get("message.term").Exists() || nativePath(line) != ""
-}
-
-func (o *opening) isOnlyNestedEvent(text []byte) bool {
-	line := gjson.ParseBytes(text)
-	hasLog := line.Get("after.log").Exists() // no native action has a whole log
-	return isNestedEvent(line) || hidesRequest(line) || hasLog || castsNoVote(line) && !o.hasProfile
-}
-
 // castsNoVote reports whether a line is the Timeout of raft.tla. A native one votes for its server, unless a profile says otherwise.
 func castsNoVote(line gjson.Result) bool {
 	return line.Get("action").Str == "Timeout" && line.Get("after.role").Str == "Candidate" && line.Get("after.votedFor").Raw == "null"
+}
+
+// signs are what the first lines have shown of the two forms.
+type signs uint8
+
+const (
+	ofNativeValue   signs = 1 << iota // see [nativePaths]
+	ofNativeMessage                   // which the reader of events takes too
+	ofProfile                         // of which that reader takes only a part
+	ofEventKey                        // which the native format refuses
+	ofHiddenRequest
+	ofUncastVote
+)
+
+func signsOf(text []byte) signs {
+	line := gjson.ParseBytes(text)
+	return ofNativeValue.when(nativePath(line) != "") |
+		ofNativeMessage.when(line.Get("message.term").Exists()) |
+		ofProfile.when(line.Get("profile").Exists()) |
+		ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists()) |
+		ofHiddenRequest.when(hidesRequest(line)) |
+		ofUncastVote.when(castsNoVote(line))
+}
+
+func (s signs) when(isShown bool) signs {
+	if isShown {
+		return s
+	}
+	return 0
+}
+
+func (s signs) has(all signs) bool { return s&all == all }
+
+// areNative reports whether no further line can make events of these.
+func (s signs) areNative() bool { return s.has(ofNativeValue) || s.has(ofNativeMessage|ofProfile) }
+
+func (s signs) areEvents() bool {
+	fitsBadly := s.has(ofHiddenRequest) || s.has(ofUncastVote) && !s.has(ofProfile) // as native actions, they would be accused
+	return !s.areNative() && (s.has(ofEventKey) || fitsBadly && !s.has(ofNativeMessage))
+}
+
+// surveyNested takes the first lines of a file whose first action is nested. hasFlatEvent says that a flat event has come before that.
+func (r *reader) surveyNested(head [][]byte, hasFlatEvent bool) {
+	r.mayBeNestedEvents, r.signs = true, ofEventKey.when(hasFlatEvent)
+	for _, text := range head {
+		if r.signs |= signsOf(text); r.signs.areNative() {
+			break
+		}
+	}
+	r.hasNestedEvents = r.signs.areEvents()
+	if r.hasNestedEvents || r.signs.areNative() || len(head) >= openingStates {
+		r.opening.undecided = 0
+	}
 }
 
 // isWholeRun reports whether the flags or a header declare one.
@@ -69,13 +111,13 @@ func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWhol
 // followNested takes one of the first lines of a live input. Until one of them decides, they are checked as native actions, and kept.
 func (r *reader) followNested(rec *ingest.Record) {
 	o := &r.opening
-	line := gjson.ParseBytes(rec.Data)
-	o.undecided, o.hasProfile = o.undecided-1, o.hasProfile || line.Get("profile").Exists()
+	o.undecided--
+	r.signs |= signsOf(rec.Data)
 	switch {
-	case r.in.IsMember, r.seen[ofState], r.seen[ofEvent], r.seen[ofCall], isOnlyNative(rec.Data):
+	case r.in.IsMember, r.seen[ofState], r.seen[ofEvent], r.seen[ofCall], r.signs.areNative():
 		o.undecided, o.actions = 0, nil
-	case !r.isWholeRun() || !line.Get("action").Exists():
-	case o.isOnlyNestedEvent(rec.Data):
+	case !r.isWholeRun() || !gjson.GetBytes(rec.Data, "action").Exists():
+	case r.signs.areEvents():
 		r.takeOverFromActions()
 	default:
 		o.actions = append(o.actions, keptLine{bytes.Clone(rec.Data), rec.Ref})
@@ -110,9 +152,9 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 }
 
 // doubtNativeValue prevents a pass if a later event has a value that its reader leaves out.
-func doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
+func (r *reader) doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
 	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
-	if mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
+	if r.signs == ofUncastVote && mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
 		out.Mistakes = append(out.Mistakes, nativeAmongEvents)
 	}
 	if !mayHave("stateHash") && !mayHave("config") {

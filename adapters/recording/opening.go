@@ -28,7 +28,6 @@ type opening struct {
 	hasContradiction   bool   // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
 	lacksEffect        bool   // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun         bool   // by a header, which the reader may have yet to reach
-	hasProfile         bool   // likewise
 	hasExactTimeout    bool   // one has shown its candidate, or is marked as a pre-vote
 	hasStayedFollower  bool   // one has left a follower, so a grant may be that of a pre-vote
 	eventWrapper       string // the key under which an event has had its state
@@ -52,7 +51,6 @@ type keptLine struct {
 func (r *reader) survey(l *line, text []byte) {
 	o := &r.opening
 	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
-	o.hasProfile = o.hasProfile || l.shape == ofHeader && gjson.GetBytes(text, "profile").Exists()
 	r.noteRecording(l, text)
 	if o.isOpen && o.isWholeRun {
 		o.followWrappers(l, text)
@@ -112,12 +110,11 @@ func (r *reader) LookAhead(head [][]byte) {
 			continue
 		}
 		r.survey(&l, text)
-		if l.isOnlyOfCalls(text) || l.shape == ofAction && isNested(gjson.ParseBytes(text)) { // it is no log of flat events
-			r.mayBeNestedEvents = l.shape == ofAction && !slices.ContainsFunc(head, isOnlyNative)
-			r.hasNestedEvents = r.mayBeNestedEvents && (hasEvent[ofAction] || slices.ContainsFunc(head, r.opening.isOnlyNestedEvent))
-			if r.hasNestedEvents || !r.mayBeNestedEvents {
-				r.opening.undecided = 0
-			}
+		if l.shape == ofAction && isNested(gjson.ParseBytes(text)) {
+			r.surveyNested(head, hasEvent[ofAction])
+			break
+		}
+		if l.isOnlyOfCalls(text) { // it is no log of events
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)

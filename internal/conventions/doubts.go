@@ -20,7 +20,13 @@ func Raise(r *Recording, d Doubt) {
 }
 
 // MoveDoubts gives the doubts and excuses of the last line its place among the lines of all files. A decoder knows only the place in its own file.
-func MoveDoubts(r *Recording, line uint64) {
+func MoveDoubts(r *Recording, from, line uint64) {
+	if r.openCommit == from {
+		r.openCommit = line
+	}
+	for i := range r.refuted {
+		r.refuted[i].move(line)
+	}
 	for i := range r.doubts {
 		r.doubts[i].move(line)
 	}

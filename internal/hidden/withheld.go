@@ -5,6 +5,8 @@ type Transit[Message any] struct {
 	Message Message
 	Line    uint64
 	IsSend  bool
+
+	IsRefusal bool // the line of a request says no to it, and may not show the term of that answer
 }
 
 // Withheld has the messages of a group whose lines were read as states, so that its replay has not got them.

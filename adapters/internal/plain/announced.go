@@ -199,10 +199,13 @@ func (d *decoder) followAnnouncer(term uint64) {
 	isNext, hasRival := term == s.term+1, s.term < d.shared().highestTerm
 	switch {
 	case !s.timedOut:
-	case isNext && l.role == spec.Candidate && s.role == spec.Follower: // it steps down from that election
+	case isNext && l.role == spec.Candidate && (s.role == spec.Follower || s.provenElsewhere == term): // it steps down from that election
 		d.beginElection(s, false)
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false
+		if l.role == spec.Candidate { // unless the line precedes its step; the file of a voter may yet show that
+			s.elections.add(term)
+		}
 	case isNext && e.Step == names.Timeout && l.role == spec.Follower && !hasRival && d.isAction() && d.c.Counted && d.c.announcersOf(term) == 1:
 		d.raise("no candidate", fmt.Sprintf("%s is a follower in term %d, which only its own Timeout can have begun", d.c.NameOf(s.id), term))
 		fallthrough

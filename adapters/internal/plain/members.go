@@ -112,7 +112,8 @@ type Heads struct {
 
 	StatesAreEvents bool       // in any file
 	NeedStates      bool       // one has a value that events would lose
-	NestedAreEvents spec.Truth // in the first file that shows it
+	NestedSigns     uint8      // by which package recording decides the next field
+	NestedAreEvents spec.Truth // once all files so far have been seen
 
 	signs   signs // of pre-votes without a mark
 	areOurs bool  // see [decoder.yield]

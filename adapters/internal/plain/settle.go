@@ -138,9 +138,11 @@ func (r *reader) settleEnvelope(rank int) {
 	if !slices.ContainsFunc(r.leaves, namesPeer) {
 		return
 	}
+	term := r.find(names.MessageTerm)
+	isSure := r.namesAction() && term != nil && term.path == "message.term" // as in the native format, that object has the whole message
 	for i, f := range r.leaves {
 		if slices.Contains(keysOfEnd, f.key) && f.rank == rank {
-			r.leaves[i].key, r.leaves[i].derived = within[inState][f.key], true
+			r.leaves[i].key, r.leaves[i].derived = within[inState][f.key], !isSure
 		}
 	}
 }

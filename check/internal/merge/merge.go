@@ -127,7 +127,7 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 	rec.Ref = c.refs.next(ingest.SplitRef(s.rec.Ref))
 	a.Ref = rec.Ref
 	if c.last.scout != nil && s.out.Verdict == adapters.Checked && int(a.Group) < len(c.groups.List) {
-		conventions.MoveDoubts(&c.groups.List[a.Group].Recording, uint64(rec.Ref))
+		conventions.MoveDoubts(&c.groups.List[a.Group].Recording, uint64(s.rec.Ref), uint64(rec.Ref))
 	}
 	if c.last.ordinary && s.out.Verdict == adapters.Checked {
 		c.seeEpoch(c.last, a)

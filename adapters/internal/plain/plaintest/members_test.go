@@ -39,6 +39,21 @@ func TestOneFileOrSeveral(t *testing.T) {
 	require.NotZero(t, faulty)
 }
 
+// TestRefutedLineIsCitedInItsFile: the line that needs an excuse may itself refute it, before the merge has given it its place.
+func TestRefutedLineIsCitedInItsFile(t *testing.T) {
+	const header = `{"tracecheck":1,"voters":["n1","n2","n3"],"wholeRun":true}`
+	directory := t.TempDir()
+	for i, step := range [][4]string{{"Timeout", "n1", "Candidate", "n1"}, {"VoteAccepted", "n3", "Follower", "n1"}, {"HandleRequestVoteRequest", "n2", "Follower", "n3"}} {
+		line := fmt.Sprintf(`{"time":"2026-01-01T00:00:0%dZ","action":%q,"server":%q,"role":%q,"currentTerm":1,"votedFor":%q,"commitIndex":0,"log":[]}`,
+			i, step[0], step[1], step[2], step[3])
+		require.NoError(t, os.WriteFile(filepath.Join(directory, step[1]+".log"), []byte(header+"\n"+line+"\n"), 0o600))
+	}
+	findings := checkRun(t, directory, check.Options{}).Findings
+	require.Len(t, findings, 1)
+	assert.Equal(t, "V04", findings[0].Rule.ID)
+	assert.Equal(t, "n2.log", filepath.Base(findings[0].Pos.Source))
+}
+
 func outcomeOf(t *testing.T, directory string) (verdict, detail string) {
 	r := checkRun(t, directory, check.Options{})
 	_, detail = outcome(r)
