@@ -123,7 +123,8 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	if stamp, ok := s.try(line, 0, syslogForm, klogForm); ok {
 		return stamp, true
 	}
-	if rest, ok := bytes.CutPrefix(line, []byte("LIBRAFT")); ok { // dqlite: "LIBRAFT   1798241547652036505 src/start.c"
+	if bytes.HasPrefix(line, []byte("LIBRAFT ")) || bytes.HasPrefix(line, []byte("LIBDQLITE ")) { // "LIBRAFT   1798241547652036505 src/start.c"
+		_, rest, _ := bytes.Cut(line, []byte(" "))
 		if stamp, ok := s.try(line, len(line)-len(bytes.TrimLeft(rest, " ")), epochForm); ok {
 			return stamp, true
 		}

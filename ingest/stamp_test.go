@@ -25,6 +25,8 @@ func TestStamps(t *testing.T) {
 		`2026.12.01 05:17:20.503000 [ 9 ] {} <Warning> x`:                           {at.UnixNano(), 1e3},
 		`Dec  1 05:17:20 host consul[17203]: raft: x`:                               {noYear.UnixNano(), 1e9},
 		`I1201 05:17:20.000000   1 raft.go:3] x`:                                    {noYear.UnixNano(), 1e3},
+		`LIBRAFT   1796102240503000000 src/start.c:143 x`:                           {at.UnixNano(), 1},
+		`LIBDQLITE 1796102240503000000 conn__start:288 x`:                           {at.UnixNano(), 1},
 		`611:M 01 Dec 2026 05:17:20.503 * x`:                                        {at.UnixNano(), 1e6},
 		`611:01 Dec 05:17:20.000 x`:                                                 {noYear.UnixNano(), 1e6},
 		`I261201 05:17:20.503000 17 raft/raft.go:9 x`:                               {at.UnixNano(), 1e3},

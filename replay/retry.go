@@ -153,8 +153,8 @@ func (c *Checker) noteProfile(t *trial, s *Summary) {
 	if t.hasKnownFault {
 		return
 	}
-	faulty := slices.Collect(faultyUnder(t.group.Profile))
-	if faulty == nil { // the findings are about calls, or come after the history
+	faulty := slices.Compact(slices.Collect(faultyUnder(t.group.Profile))) // a line may have several faulty steps
+	if faulty == nil {                                                     // the findings are about calls, or come after the history
 		return
 	}
 	for _, v := range variants(t.group.Profile) {

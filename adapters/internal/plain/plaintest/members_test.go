@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/dev/simulate"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -52,6 +53,22 @@ func TestRefutedLineIsCitedInItsFile(t *testing.T) {
 	require.Len(t, findings, 1)
 	assert.Equal(t, "V04", findings[0].Rule.ID)
 	assert.Equal(t, "n2.log", filepath.Base(findings[0].Pos.Source))
+}
+
+// TestNoProfileForLineOfSeveralFaults: the second faulty step of a line must not stand for a later finding.
+func TestNoProfileForLineOfSeveralFaults(t *testing.T) {
+	src, err := ingest.Open("../../../../samples/json/programs/raft-simulator/bad-double-vote/events.ndjson.gz", 0)
+	require.NoError(t, err)
+	defer src.Close()
+	key := check.NewKeyed(nil, "key", check.Options{})
+	for rec := new(ingest.Record); src.Next(rec); {
+		require.NoError(t, key.Take(rec))
+	}
+	require.NoError(t, key.Finish())
+	require.NotEmpty(t, key.Report.Findings)
+	for _, note := range key.Report.Summary.Notes {
+		assert.NotEqual(t, "profile", note.Topic, note.Text)
+	}
 }
 
 func outcomeOf(t *testing.T, directory string) (verdict, detail string) {
