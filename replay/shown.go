@@ -11,14 +11,12 @@ type shown struct {
 	kinds    uint64 // a bit for each [spec.Kind]
 	hashes   bool
 	terms    bool // of entries
-	suffrage bool // a server has become an observer or a voter
 }
 
 func (s *shown) see(a *spec.Action) {
 	s.claims |= a.Before.Has | a.After.Has
 	s.messages |= a.Message.Has
 	s.kinds |= 1 << (a.Kind & 63)
-	s.suffrage = s.suffrage || a.Suffrage != 0
 	if len(a.Entries) > 0 {
 		s.hashes = s.hashes || a.Entries[0].HasHash
 		s.terms = s.terms || a.Entries[0].Term != 0

@@ -23,7 +23,7 @@ type Recording struct {
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 	isTied     bool   `state:"-"`
@@ -86,6 +86,12 @@ func HasWholeStates(r *Recording) bool { return r.hasWholeStates }
 
 // NoteOpenCommit notes that the commit on the current line may have copies whose handlers have logged their states before they wrote them.
 func NoteOpenCommit(r *Recording, line uint64) { r.openCommit = line }
+
+// NoteCountByOthers notes a win or a commit whose majority may follow only from the lines of other servers.
+func NoteCountByOthers(r *Recording) { r.countsByOthers = true }
+
+// CountsByOthers reports whether [NoteCountByOthers] was called.
+func CountsByOthers(r *Recording) bool { return r.countsByOthers }
 
 // NoteTie notes whether the next line of another file has the time of the current one.
 func NoteTie(r *Recording, isTied bool) { r.isTied = isTied }

@@ -42,7 +42,7 @@ func (e *elections) mayHave(term uint64) bool {
 // testTermHasElection takes a line before its steps are made.
 func (d *decoder) testTermHasElection() {
 	l, e, term := d.l, d.l.event, d.l.number[names.OwnTerm]
-	if term <= max(d.shared().highestTerm, 1) || l.has(names.MessageTerm) || l.role > spec.Follower || !d.isAction() {
+	if term <= max(d.shared().highestTerm, 1) || l.role > spec.Follower || !d.isAction() {
 		return
 	}
 	bringsTerm := !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
@@ -53,7 +53,7 @@ func (d *decoder) testTermHasElection() {
 		return
 	}
 	d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))
-	if config := d.c.ConfigOf(d.c.Voters); config != nil {
+	if config := d.c.ConfigOf(d.c.Voters); config != nil && !l.has(names.MessageTerm) { // the machine judges a message
 		possible := config.Quorums[0]
 		if !l.stepsDown() || l.hasPeer() { // otherwise the line may begin its own election
 			possible.Remove(d.s.id)

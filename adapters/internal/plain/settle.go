@@ -139,10 +139,10 @@ func (r *reader) settleEnvelope(rank int) {
 		return
 	}
 	term := r.find(names.MessageTerm)
-	isSure := r.namesAction() && term != nil && term.path == "message.term" // as in the native format, that object has the whole message
+	r.hasOwnMessage = r.namesAction() && term != nil && term.path == "message.term" // as in the native format, that object has the whole message
 	for i, f := range r.leaves {
 		if slices.Contains(keysOfEnd, f.key) && f.rank == rank {
-			r.leaves[i].key, r.leaves[i].derived = within[inState][f.key], !isSure
+			r.leaves[i].key, r.leaves[i].derived = within[inState][f.key], true
 		}
 	}
 }

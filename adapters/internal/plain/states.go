@@ -236,6 +236,9 @@ func (d *decoder) doubtOwnValues() {
 func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
 	a.After, d.judged = c, d.judged|c.Has
+	if d.member {
+		d.followCount(a)
+	}
 	entersTerm := s.changesTerm(c)
 	changesRole := has(&c, spec.HasRole) && c.Role != s.role
 	if entersTerm || changesRole || has(&c, spec.HasRole) && a.Guesses == nil {
