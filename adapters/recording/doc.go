@@ -17,7 +17,7 @@
 //
 // Read these four files first:
 //
-//  1. route.go, opening.go: which reader gets a line.
+//  1. route.go, opening.go, nested.go: which reader gets a line.
 //  2. line.go: how the keys of a state are found.
 //  3. state.go: how a state becomes an action.
 //  4. group.go: what is remembered between lines.
