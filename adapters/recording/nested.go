@@ -18,7 +18,7 @@ import (
 func (r *reader) surveyNested(head [][]byte, hasFlatEvent bool) {
 	r.mayBeNestedEvents, r.signs = true, ofEventKey.when(hasFlatEvent)
 	for _, text := range head {
-		if r.signs |= signsOf(text); r.signs.areNative() {
+		if r.signs = r.signs.with(text); r.signs.areNative() {
 			break
 		}
 	}
@@ -38,11 +38,11 @@ func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWhol
 func (r *reader) followNested(rec *ingest.Record) {
 	o := &r.opening
 	o.undecided--
-	r.signs |= signsOf(rec.Data)
+	r.signs = r.signs.with(rec.Data)
 	switch {
 	case r.in.IsMember, r.seen[ofState], r.seen[ofEvent], r.seen[ofCall], r.signs.areNative():
 		o.undecided, o.actions = 0, nil
-	case !r.isWholeRun() || !gjson.GetBytes(rec.Data, "action").Exists():
+	case !r.isWholeRun() || !bytes.Contains(rec.Data, []byte(`"action"`)):
 	case r.signs.areEvents():
 		r.takeOverFromActions()
 	default:

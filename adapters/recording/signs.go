@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -54,9 +55,17 @@ const (
 	ofUncastVote
 )
 
-func signsOf(text []byte) signs {
+// wordsOfSigns are those of which a line needs one to matter after a native message. To parse all would slow short traces by a fifth.
+var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm"}
+
+// with adds the signs on a line.
+func (s signs) with(text []byte) signs {
+	mentions := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	if s.has(ofNativeMessage) && !slices.ContainsFunc(wordsOfSigns, mentions) {
+		return s
+	}
 	line := gjson.ParseBytes(text)
-	return ofNativeValue.when(nativePath(line) != "") |
+	return s | ofNativeValue.when(nativePath(line) != "") |
 		ofNativeMessage.when(line.Get("message.term").Exists()) |
 		ofProfile.when(line.Get("profile").Exists()) |
 		ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists()) |

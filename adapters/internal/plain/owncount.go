@@ -13,10 +13,10 @@ import (
 func (d *decoder) followCount(a *spec.Action) {
 	s, c := d.s, &a.After
 	wins := c.Role == spec.Leader && s.role != spec.Leader
-	commits := s.role == spec.Leader && c.CommitIndex > s.commit
+	commits := (wins || s.role == spec.Leader) && c.CommitIndex > s.commit
+	isOwnEntry := !wins && s.firstOwn != 0 && c.CommitIndex >= s.firstOwn // a former leader may have counted any other
 	if wins && !d.holds(conventions.VoteReceipts) || // until the first one arrives, the lines of the voters count
-		commits && !d.holds(conventions.AckReceipts) ||
-		commits && c.CommitIndex <= s.told.commit { // it may only repeat what a former leader has counted
+		commits && (!d.holds(conventions.AckReceipts) || !isOwnEntry) {
 		conventions.NoteCountByOthers(&d.c.Recording)
 	}
 }
