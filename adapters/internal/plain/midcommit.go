@@ -94,6 +94,21 @@ func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	return lacksEntry || d.showsLogEnd() && d.takesEntriesUnasked(c)
 }
 
+// doubtHiddenHeartbeat takes a step of the current server. Many programs log no request without entries. Until one has a line, such a
+// request may have brought a commit index that some leader has shown.
+func (d *decoder) doubtHiddenHeartbeat(a *spec.Action) {
+	s, index := d.s, a.After.CommitIndex
+	if index <= max(s.commit, s.told.commit, s.told.allowed) || d.c.showsHeartbeats || !d.holds(conventions.CommitRequests) {
+		return
+	}
+	isOtherStep := s.role == spec.Leader || a.Kind == spec.Restart || d.l.event.Step == names.AppendEntries // that line shows what its server is told
+	if isOtherStep || index > d.shared().committed || !d.c.WholeRun || !d.c.isReadFromStart {
+		return
+	}
+	d.raise("hidden heartbeat", fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log the heartbeats too", d.c.NameOf(s.id), index))
+	d.learn(conventions.CommitRequests, false)
+}
+
 // endCommit adds the awaited commit after the line of a message. The doubt stays unless that allows it.
 func (d *decoder) endCommit() {
 	t := &d.s.told

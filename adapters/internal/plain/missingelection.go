@@ -67,7 +67,7 @@ func (d *decoder) testTermHasElection() {
 // testVoteHasCandidate takes a whole state with a new vote.
 func (d *decoder) testVoteHasCandidate(candidate *server) {
 	s := d.s
-	mayHaveStood := candidate.elections.mayHave(s.term) || candidate.timedOut && candidate.term < s.term
+	mayHaveStood := candidate.elections.mayHave(s.term) || candidate.stoodBlindly || candidate.timedOut && candidate.term < s.term
 	if !d.hasShownElections(candidate, s.term) || d.c.logsEarly || candidate == s || mayHaveStood {
 		return
 	}

@@ -162,6 +162,9 @@ func (d *decoder) restart(c spec.State) {
 	if mayBeOfProgram {
 		forget(&c, spec.HasCommit)
 	}
+	if l.has(names.SnapshotIndex) && c.CommitIndex < d.position(names.SnapshotIndex) { // it has yet to load its snapshot, which is committed
+		d.excuse(&c, spec.HasCommit)
+	}
 	lacksEntries := l.has(names.Count) && l.number[names.Count] < s.commit
 	if lacksEntries && !d.holds(conventions.Compaction) {
 		path := l.paths[names.Count]
