@@ -15,8 +15,9 @@ func (d *decoder) followCount(a *spec.Action) {
 	wins := c.Role == spec.Leader && s.role != spec.Leader
 	commits := (wins || s.role == spec.Leader) && c.CommitIndex > s.commit
 	isOwnEntry := !wins && s.firstOwn != 0 && c.CommitIndex >= s.firstOwn // a former leader may have counted any other
-	if wins && !d.holds(conventions.VoteReceipts) ||                      // until the first one arrives, the lines of the voters count
-		commits && (!d.holds(conventions.AckReceipts) || !isOwnEntry) {
+	// Until the first answer arrives, the lines of the senders count.
+	needsVoters, needsFollowers := wins && !d.holds(conventions.VoteReceipts), commits && !d.holds(conventions.AckReceipts)
+	if needsVoters || needsFollowers || commits && !isOwnEntry {
 		conventions.NoteCountByOthers(&d.c.Recording)
 	}
 }
