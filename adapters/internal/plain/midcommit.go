@@ -94,14 +94,15 @@ func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	return lacksEntry || d.showsLogEnd() && d.takesEntriesUnasked(c)
 }
 
-// doubtHiddenHeartbeat takes a step of the current server. Many programs log no request without entries. Until one has a line, such a
+// doubtHiddenHeartbeat takes an index that the current server has committed. Many programs log no request without entries. Until one has a line, such a
 // request may have brought a commit index that some leader has shown.
-func (d *decoder) doubtHiddenHeartbeat(a *spec.Action) {
-	s, index := d.s, a.After.CommitIndex
+func (d *decoder) doubtHiddenHeartbeat(index uint64) {
+	s, e := d.s, d.l.event
 	if index <= max(s.commit, s.told.commit, s.told.allowed) || d.c.showsHeartbeats || !d.holds(conventions.CommitRequests) {
 		return
 	}
-	isOtherStep := s.role == spec.Leader || a.Kind == spec.Restart || d.l.event.Step == names.AppendEntries // that line shows what its server is told
+	isRequest := e.Step == names.AppendEntries && !e.Response // that line shows what its server is told
+	isOtherStep := s.role == spec.Leader || e.Step == names.Restart || isRequest
 	if isOtherStep || index > d.shared().committed || !d.c.WholeRun || !d.c.isReadFromStart {
 		return
 	}
