@@ -73,7 +73,7 @@ func sortOut(logs []*Log) (r Roster) {
 	}
 
 	var joined []*Server
-	for _, system := range lists.GroupBy(joinPieces(joinRecordings(servers)), (*Server).system) {
+	for _, system := range lists.GroupBy(followEvents(joinPieces(joinRecordings(servers))), (*Server).system) {
 		for _, join := range signs {
 			system = join(system)
 		}

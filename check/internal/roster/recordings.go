@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/adapters/jsonlog"
+	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
@@ -45,6 +47,27 @@ func joinRecordings(servers []*Server) []*Server {
 		}
 	}
 	return remaining(servers)
+}
+
+// followEvents decides for the files whose lines fit two formats, since only all files together choose their reader. They count as events if
+// another server has flat events under the same header, and otherwise as native.
+func followEvents(servers []*Server) []*Server {
+	hasEvents := map[string]bool{} // by header
+	for _, s := range servers {
+		if s.sum.way == jsonlog.Name && !s.Logs[0].mayBeEvents && !s.sum.Mixed() {
+			hasEvents[s.sum.declared] = true
+		}
+	}
+	for _, s := range servers {
+		switch {
+		case !s.Logs[0].mayBeEvents, s.sum.Mixed():
+		case hasEvents[s.sum.declared]:
+			s.sum.way = jsonlog.Name
+		default:
+			s.sum.way = native.Adapter.Name
+		}
+	}
+	return servers
 }
 
 // inOrderOfRun turns round the numbered pieces if the run begins in that with the lowest number. A date on a line may be a
