@@ -19,7 +19,9 @@ func isNestedEvent(line gjson.Result) bool {
 	hasTerm := func(object gjson.Result) bool { return names.CountKeys(object, "messageterm", "mterm") > 0 }
 	action := line.Get("action").Str
 	hasEnds := line.Get("from").Exists() && line.Get("to").Exists() && namesMessage(action)
-	return hasTerm(line) || hasTerm(line.Get("message")) || hasEnds || action == "VoteAccepted" || action == "UpdateTerm"
+	hasOtherMessage := hasTerm(line) || hasTerm(line.Get("message")) || hasEnds // a native one stands under "message", with "term"
+	isOtherAction := action == "VoteAccepted" || action == "UpdateTerm"         // the native format has neither
+	return hasOtherMessage || isOtherAction
 }
 
 // hidesRequest reports whether a line is a handler without its message, which a native whole run would show.
