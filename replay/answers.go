@@ -18,12 +18,18 @@ type answerBook struct {
 	types   uint32               // a bit for each type of answer that a line has sent
 	byID    map[answerKey]uint64 // the matchIndex of recent answers that have an id
 	forged  spec.Ref             // the first receipt that no send accounts for; 0 if there is none
+
+	early map[answerKey]receipt // the highest of those whose sends may still arrive
 }
 
 type answerKey struct {
 	kind     spec.MessageType
 	from, to spec.ID
 	term, id uint64
+}
+
+func keyOfAnswer(m *spec.Message) answerKey {
+	return answerKey{kind: m.Type, from: m.From, to: m.To, term: m.Term}
 }
 
 // checkAnswer notes an answer that is sent. For one that arrives, it reports whether it claims more than any that was sent.
@@ -34,27 +40,17 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	if !countsForMajority || !isFromPeer {
 		return false
 	}
-	key := answerKey{kind: m.Type, from: m.From, to: m.To, term: m.Term}
+	key := keyOfAnswer(m)
 	if a.Kind == spec.Send {
 		book.add(key, m)
 		return false
 	}
-	// A receipt without a send proves something only if the send would have had a line, and that line would have been read by now.
-	logsSuchAnswers := impliesMessages(l.group) && l.group.WholeRun && book.types&(1<<m.Type) != 0
-	sendsShown := l.knowsSent(m) || logsSuchAnswers && !l.mayLackSends
-	sender := l.writer(m.From)
-	hasOwnLines := sender.hasLines || l.group.WholeRun && l.serversWithLines > 1
-	senderShown := hasOwnLines && !sender.mayLackSends && a.Flags&spec.Ahead == 0
-	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
-	canCompare := termsAreKnown && sendsShown && senderShown
-	if !m.Success || !canCompare || book.has(key, m) {
+	if !l.lacksSend(m) {
 		return false
 	}
-	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0 || l.mayBeIdleAnswer(m)
-	if hidesHeartbeats && m.Type == spec.AppendEntriesResponse { // the answer to one may have no line
-		if _, answered := book.highest[key]; !answered {
-			return false
-		}
+	if a.Flags&spec.Ahead != 0 { // the line of that send may still arrive
+		book.await(key, receipt{Message: *m, at: a.Ref})
+		return false
 	}
 	how := "no line shows server %s sending it, and none of its lines is missing"
 	if l.group.Apart && impliesMessages(l.group) && !l.group.Conventions.Holds(conventions.InOrder) {
@@ -75,6 +71,45 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	return true
 }
 
+// lacksSend reports whether m says yes, and no line so far has sent it, although that would have had a line.
+func (l *lines) lacksSend(m *spec.Message) bool {
+	book, key := &l.answers, keyOfAnswer(m)
+	logsSuchAnswers := impliesMessages(l.group) && l.group.WholeRun && book.types&(1<<m.Type) != 0
+	sendsShown := l.knowsSent(m) || logsSuchAnswers && !l.mayLackSends
+	sender := l.writer(m.From)
+	hasOwnLines := sender.hasLines || l.group.WholeRun && l.serversWithLines > 1
+	senderShown := hasOwnLines && !sender.mayLackSends
+	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
+	canCompare := termsAreKnown && sendsShown && senderShown
+	if !m.Success || !canCompare || book.has(key, m) {
+		return false
+	}
+	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0 || l.mayBeIdleAnswer(m)
+	_, hasAnswered := book.highest[key]
+	return hasAnswered || !hidesHeartbeats || m.Type != spec.AppendEntriesResponse // the answer to one may have no line
+}
+
+// await remembers a receipt in a live input, unless an earlier one of its sender claims as much.
+func (b *answerBook) await(key answerKey, r receipt) {
+	if b.early == nil {
+		b.early = make(map[answerKey]receipt)
+	}
+	if earlier, isKnown := b.early[key]; isKnown && earlier.Match < r.Match || !isKnown && len(b.early) < mostUnsent {
+		b.early[key] = r
+	}
+}
+
+// firstForged returns the first receipt that no send accounts for, or 0.
+func (l *lines) firstForged() spec.Ref {
+	first := l.answers.forged
+	for _, r := range l.answers.early {
+		if l.writer(r.From).hasLines && l.lacksSend(&r.Message) {
+			first = min(cmp.Or(first, r.at), r.at)
+		}
+	}
+	return first
+}
+
 // add remembers a sent answer, unless it is a refusal.
 func (b *answerBook) add(key answerKey, m *spec.Message) {
 	b.types |= 1 << m.Type
@@ -85,13 +120,16 @@ func (b *answerBook) add(key answerKey, m *spec.Message) {
 	if b.highest == nil {
 		b.highest = make(map[answerKey]uint64)
 	}
-	if m.Has&spec.MsgMatch == 0 {
-		b.highest[key] = spec.Any
-		return
+	match := spec.Any
+	if m.Has&spec.MsgMatch != 0 {
+		match = m.Match
 	}
-	b.highest[key] = max(b.highest[key], m.Match)
+	b.highest[key] = max(b.highest[key], match)
+	if b.early[key].Match <= match {
+		delete(b.early, key)
+	}
 	key.id = m.ID
-	if m.Has&spec.MsgID != 0 {
+	if m.Has&spec.MsgID != 0 && match != spec.Any {
 		if b.byID == nil || len(b.byID) == remembered {
 			b.byID = make(map[answerKey]uint64)
 		}

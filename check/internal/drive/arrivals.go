@@ -77,8 +77,8 @@ func (r *records) place(rec *ingest.Record, a *spec.Action) {
 	if inDoubt {
 		a.Flags |= spec.Ahead
 	}
-	if g.OfStates && g.WholeRun && a.After.Has&spec.HasTerm != 0 {
-		r.arrivals.followTerms(a)
+	if g.WholeRun && (g.OfStates || g.Plain) {
+		r.arrivals.followTerms(a, g)
 	}
 	if inDoubt && a.Kind == spec.Receive && a.Message.From != a.Server {
 		a.Flags |= spec.Unplaced // the replay takes that back if it has seen the send
