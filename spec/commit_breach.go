@@ -57,7 +57,6 @@ func (m *Machine) reportUnexplainedCommit(s *server, n uint64, rule *Rule) {
 	name := m.Name(s.id)
 	msg := &m.action.Message
 	hi := s.commit.Hi.N
-	most := sprintf("at most %d", m.written(hi))
 	// For the message, prefer the commit index on this line to the upper bound. The reader can see that one.
 	switch {
 	case rule == FollowerCommitTold: // the line shows what is wrong
@@ -66,10 +65,13 @@ func (m *Machine) reportUnexplainedCommit(s *server, n uint64, rule *Rule) {
 	case m.action.Before.Has&HasCommit != 0:
 		hi = s.commit.Lo.N
 	}
+	most := sprintf("at most %d", m.written(hi))
 	if hi == s.commit.Lo.N {
 		most = sprintf("%d", m.written(hi))
 	}
-	m.because(b, s.commit.Hi.By, sprintf("commit at most %d", m.written(s.commit.Hi.N)))
+	if s.commit.Hi.N != Any { // otherwise only this line limits it
+		m.because(b, s.commit.Hi.By, sprintf("commit at most %d", m.written(s.commit.Hi.N)))
+	}
 	fields := []Field{FieldCommit, FieldEntryIndex, FieldApplied, FieldMessageCommit}
 	b.Allowed = sprintf("an index of at most %d", m.written(hi))
 	what := sprintf("shows commit index %d", m.written(n))
