@@ -1,6 +1,9 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import (
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
 
 // Many programs trace each write to the Raft log, but neither the request that caused it nor where the log ends. In a whole run, a
 // server's log is then what its lines have written, plus the no-ops of elections, minus what a restart has lost.
@@ -195,7 +198,7 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 		}
 		// The line may stand for a batch that brings prev too. But a batch that replaced prev would have truncated the log before it.
 		hasJustKeptPrev := s.lines.truncation.By.Ref == s.lines.last && prev.Index+1 < s.lines.truncation.N
-		showsWholeWrite := len(m.action.Entries) > 1 || m.Group.Conventions.States(conventions.EachEntry)
+		showsWholeWrite := len(m.action.Entries) > 1 || m.by.basis() == hidden.WholeWrite || m.Group.Conventions.States(conventions.EachEntry)
 		if !showsWholeWrite && !hasJustKeptPrev {
 			b.Doubt("the line stands for several entries, and names only the last")
 			b.Help = "if a follower logs each entry that it writes, say so in a mapping: conventions: {eachEntry: true}"

@@ -9,7 +9,7 @@ type Origin struct {
 // Basis is what a line really says, if an adapter has put the nearest action in its place.
 type Basis uint8
 
-// The bases of an action.
+// The bases of an action. The machine keeps one in three bits.
 const (
 	Stated       Basis = iota
 	KnownLeader        // a received heartbeat stands for a line that says who leads
@@ -18,6 +18,7 @@ const (
 	LastOfBatch        // the index of an Apply may be the last of several
 	Queued             // a leader's new entries may still wait, and the Index is where its log ends without them
 	OpenVotes          // a win may have votes whose handlers have logged their states before they granted them
+	WholeWrite         // the entries of a follower are all that it has written in this step
 )
 
 func (o *Origin) origin() *Origin { return o }
