@@ -199,7 +199,7 @@ func (d *decoder) followAnnouncer(term uint64) {
 	isNext, hasRival := term == s.term+1, s.term < d.shared().highestTerm
 	switch {
 	case !s.timedOut:
-	case isNext && l.role == spec.Candidate && (s.role == spec.Follower || s.provenElsewhere == term): // it steps down from that election
+	case isNext && l.role == spec.Candidate && (s.role < spec.Candidate || !hasRival || s.provenElsewhere == term): // it steps down from that election
 		d.beginElection(s, false)
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false

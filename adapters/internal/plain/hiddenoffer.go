@@ -21,10 +21,11 @@ type earlyVote struct {
 func (d *decoder) testHiddenOffer(s *server) {
 	voter, term := d.s, s.term+1
 	last := spec.Entry{Index: voter.end, Term: voter.endTerm}
-	hidesAnswer := d.isAction() && d.l.event.Step == names.RequestVote && d.l.result == spec.Unknown // only its state shows a vote
+	showsOnlyState := d.l.event.Step == names.RequestVote && d.l.result == spec.Unknown && d.named(names.Vote) == s
+	showsOnlyGrant := d.l.grantsVote() && !d.l.event.HasDirection() && !d.l.hasAny(names.OfferedIndex, names.LastIndex)
 	isNew := voter.vote != s.id || voter.term < term
-	votes := isNew && d.named(names.Vote) == s && d.termOnLine() == term
-	if !hidesAnswer || !votes || !s.isBehind(last) {
+	votes := isNew && d.termOnLine() == term && (showsOnlyState || showsOnlyGrant)
+	if !d.isAction() || !votes || !s.isBehind(last) {
 		return
 	}
 	name, candidate := d.c.NameOf(voter.id), d.c.NameOf(s.id)
