@@ -15,6 +15,9 @@ type told struct {
 	commit  uint64 // the highest leaderCommit
 	allowed uint64 // likewise, as far as its request has reached, or what it has committed as leader
 	awaited uint64 // the index that it has committed before such a line
+
+	matchedIn uint64 // the last term in which a request has shown its place in the log
+	matched   uint64 // how far those have reached
 }
 
 // take takes a request that the follower has not refused.
@@ -22,6 +25,9 @@ func (t *told) take(m spec.Message) {
 	allowed := m.Commit
 	if m.Type == spec.AppendEntriesRequest {
 		allowed = min(allowed, m.LogIndex+m.Entries)
+		if m.Term > t.matchedIn || m.Term == t.matchedIn && m.LogIndex+m.Entries > t.matched {
+			t.matchedIn, t.matched = m.Term, m.LogIndex+m.Entries
+		}
 	}
 	t.commit, t.allowed = max(t.commit, m.Commit), max(t.allowed, allowed)
 }
@@ -92,22 +98,6 @@ func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	isOfLeader := index > d.leaderOf(c.CurrentTerm).inherited
 	lacksEntry := index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index)
 	return lacksEntry || d.showsLogEnd() && d.takesEntriesUnasked(c)
-}
-
-// doubtHiddenHeartbeat takes an index that the current server has committed. Many programs log no request without entries. Until one has a line, such a
-// request may have brought a commit index that some leader has shown.
-func (d *decoder) doubtHiddenHeartbeat(index uint64) {
-	s, e := d.s, d.l.event
-	if index <= max(s.commit, s.told.commit, s.told.allowed) || d.c.showsHeartbeats || !d.holds(conventions.CommitRequests) {
-		return
-	}
-	isRequest := e.Step == names.AppendEntries && !e.Response // that line shows what its server is told
-	isOtherStep := s.role == spec.Leader || e.Step == names.Restart || isRequest
-	if isOtherStep || index > d.shared().committed || !d.c.WholeRun || !d.c.isReadFromStart {
-		return
-	}
-	d.raise("hidden heartbeat", fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log the heartbeats too", d.c.NameOf(s.id), index))
-	d.learn(conventions.CommitRequests, false)
 }
 
 // endCommit adds the awaited commit after the line of a message. The doubt stays unless that allows it.

@@ -236,7 +236,7 @@ func (d *decoder) doubtOwnValues() {
 func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
 	a.After, d.judged = c, d.judged|c.Has
-	d.doubtHiddenHeartbeat(c.CommitIndex)
+	d.followHiddenHeartbeat(c.CommitIndex)
 	if d.member {
 		d.followCount(a)
 	}
