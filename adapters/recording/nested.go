@@ -66,6 +66,10 @@ func (r *reader) takeOverFromActions() {
 // doubtNestedEvent takes a native action a with mistakes. If it is an event, its message counts as lost, so that its state accuses nobody.
 func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	line := gjson.ParseBytes(rec.Data)
+	if line.Get("preVote").Bool() && a.Message.Type != spec.NoMessage { // the native reader has taken it for a vote
+		a.Kind, a.Message, a.Flags = spec.Observe, spec.Message{}, a.Flags|spec.LinesLost
+		return
+	}
 	isMessageRead := line.Get("message.from").Exists() || line.Get("message.to").Exists()
 	if !r.isWholeRun() || !isNestedEvent(line) || isMessageRead {
 		return

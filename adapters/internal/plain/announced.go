@@ -197,9 +197,10 @@ func (d *decoder) followAnnouncer(term uint64) {
 	l, s, e := d.l, d.s, d.l.event
 	isTold := e.Step == names.BecomeFollower || e.Step == names.UpdateTerm && l.hasAny(names.From, names.MessageTerm)
 	isNext, hasRival := term == s.term+1, s.term < d.shared().highestTerm
+	mayShowElection := d.c.showsAfter&spec.HasRole == 0 && (s.role == spec.PreCandidate || !hasRival) // as the state before this step
 	switch {
 	case !s.timedOut:
-	case isNext && l.role == spec.Candidate && (s.role < spec.Candidate || !hasRival || s.provenElsewhere == term): // it steps down from that election
+	case isNext && l.role == spec.Candidate && (s.role == spec.Follower || s.provenElsewhere == term || mayShowElection): // it steps down from that election
 		d.beginElection(s, false)
 	case isNext && isTold && d.messageTerm() <= term && d.leaderOf(term) == nil: // a candidate would have no reason to step down
 		s.timedOut = false

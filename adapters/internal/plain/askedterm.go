@@ -51,12 +51,14 @@ func (d *decoder) noteAskedTerm(term uint64) {
 		hasRaisedTerm := s.timeouts.mayHaveBegun && d.c.first.showsEffect
 		hasTimedOut := s.hasAnnounced(term) && !hasRaisedTerm || s.hasKept(term-1) || s.timeouts.askedAbout == term
 		asked.isInDoubt = hasTimedOut || asked.of[s.id] == term
+	case l.result != spec.Holds: // a server that has a leader may refuse or ignore the request, and keep its term
+		return
 	case l.event.Response, asker.id == spec.Nil, asker.term >= term && asked.of[asker.id] != term:
 		return
-	case l.result != spec.Holds: // a server that has a leader may refuse or ignore the request, and keep its term
-		asked.await(term, asker)
-	default:
+	case d.knowsOrder() || asker.hasAnnounced(term):
 		asked.await(term, asker, s)
+	default: // another clock may put the Timeout of the asker later
+		asked.await(term, s)
 	}
 	asked.reading = d.eventAsRead()
 	asked.reading.Text = `each vote message without "preVote":true is of an election`

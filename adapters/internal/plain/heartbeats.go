@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -10,6 +11,12 @@ import (
 
 // Many programs log each request except their heartbeats. A request without entries does not rule that out, since etcd-io/raft sends
 // both. This file finds the commit index that only such a heartbeat explains. The machine then infers what each follower was told.
+
+// hiddenCommit is the first commit index that we have explained so.
+type hiddenCommit struct {
+	server spec.ID
+	index  uint64
+}
 
 // followHiddenHeartbeat takes an index that the current server has committed.
 func (d *decoder) followHiddenHeartbeat(index uint64) {
@@ -21,38 +28,46 @@ func (d *decoder) followHiddenHeartbeat(index uint64) {
 	if isRequest && index > s.told.awaited || e.Step == names.Restart {
 		return
 	}
-	if s.role == spec.Leader { // the machine has already limited what it knew at its win
-		if e.Step == names.Apply && index <= s.inherited && d.hasHiddenHeartbeat(index) == spec.Holds {
+	switch isExplained := d.hasHiddenHeartbeat(index); {
+	case isExplained == spec.Fails:
+		return
+	case s.role == spec.Leader: // the machine has already limited what it knew at its win
+		if e.Step == names.Apply && index <= s.inherited {
 			d.guess(conventions.CommitRequests.Guess())
 		}
 		return
-	}
-	switch d.hasHiddenHeartbeat(index) {
-	case spec.Fails:
+	case isExplained == spec.Unknown && index <= s.told.awaited: // its next request decides
 		return
-	case spec.Unknown:
-		d.raise("hidden heartbeat", fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log the heartbeats too", d.c.NameOf(s.id), index))
-	case spec.Holds:
-		if !isRequest { // otherwise it is as likely that this request has had too much effect
-			conventions.Settle(&d.c.Recording, d.earlyCommit())
-		}
+	case isExplained == spec.Unknown:
+		d.doubtHiddenCommit(hiddenCommit{s.id, index})
+	case !isRequest: // otherwise it is as likely that this request has had too much effect
+		conventions.Settle(&d.c.Recording, d.earlyCommit())
+		d.c.hiddenCommit = cmp.Or(d.c.hiddenCommit, hiddenCommit{s.id, index})
 	}
 	d.learn(conventions.CommitRequests, false)
 }
 
+func (d *decoder) doubtHiddenCommit(c hiddenCommit) {
+	d.raise("hidden heartbeat", fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log each heartbeat", d.c.NameOf(c.server), c.index))
+}
+
 // hasHiddenHeartbeat says whether a heartbeat without a line explains that index.
 func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
-	t, step := d.s.told, d.l.event.Step
-	isMatched := index <= t.matched && (t.matchedIn == d.s.term || index > t.commit)
+	s, t, step := d.s, d.s.told, d.l.event.Step
+	follows := s.role < spec.Candidate && d.leaderOf(s.term) != nil
+	mayBeEarlier := t.shownIn <= t.matchedIn && !d.l.has(names.Commit) // it may have got one before it left that leader
+	isMatched := index <= t.matched && (t.matchedIn == s.term || index > t.commit)
 	mayChangeCommit := step == names.AdvanceCommit || step == names.Apply || index <= t.awaited || d.isRecorded()
 	leader := d.leaderOf(t.matchedIn)
 	leaderLacksIt := leader != nil && leader.leads(t.matchedIn) && leader.commit < index
 	switch {
 	case d.c.showsHeartbeats, index > d.shared().committed, !d.c.WholeRun, !d.c.isReadFromStart:
 		return spec.Fails
-	case isMatched && mayChangeCommit && !leaderLacksIt: // the entry is committed, and the server has it
+	case !follows && t.shownIn == s.term: // it had less when it entered this term
+		return spec.Fails
+	case isMatched && mayChangeCommit && !leaderLacksIt && (follows || mayBeEarlier): // the entry is committed, and the server has it
 		return spec.Holds
-	case isMatched: // the step on this line may as well have changed the index, or only an earlier leader can have sent it
+	case isMatched: // the step on this line may as well have changed the index
 		return spec.Unknown
 	case index <= t.commit: // to take leaderCommit beyond the entries of its request is a common fault
 		return spec.Fails
@@ -62,10 +77,16 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 	return spec.Unknown
 }
 
-// noteHeartbeat takes a request that has arrived.
+// noteHeartbeat takes a request that has arrived. The first heartbeat with a line ends the excuse, unless it brings that very index.
 func (d *decoder) noteHeartbeat(x exchange) {
-	m := &d.s.request
+	m, hidden := &d.s.request, d.c.hiddenCommit
 	isEmpty := x.request == spec.AppendEntriesRequest && d.l.event.Receives && m.Has&spec.MsgEntries != 0 && m.Entries == 0
 	d.c.showsEmptyRequests = d.c.showsEmptyRequests || isEmpty
-	d.c.showsHeartbeats = d.c.showsHeartbeats || x.request == spec.HeartbeatRequest
+	if x.request != spec.HeartbeatRequest || d.c.showsHeartbeats {
+		return
+	}
+	d.c.showsHeartbeats = true
+	if hidden.index > d.c.serverOf(hidden.server).told.allowed {
+		d.doubtHiddenCommit(hidden)
+	}
 }

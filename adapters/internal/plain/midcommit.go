@@ -18,6 +18,7 @@ type told struct {
 
 	matchedIn uint64 // the last term in which a request has shown its place in the log
 	matched   uint64 // how far those have reached
+	shownIn   uint64 // the last term in which a line has shown its commit index
 }
 
 // take takes a request that the follower has not refused.
@@ -81,6 +82,8 @@ func (d *decoder) commitsEarly(c spec.State, index uint64) bool {
 	case s.told.awaited != 0, s.unfinished.kind == writing, d.showsLogEnd() && d.takesEntriesUnasked(c),
 		d.isRecorded() && s.mustRefuse(): // its last request allows nothing
 		return d.copiesLeader(c)
+	case d.appliesUnreceived(index): // another goroutine may do that at any time, so there is no habit
+		return d.copiesLeader(c)
 	case u.commitsFirst == spec.Fails:
 	case index <= s.told.allowed:
 		u.commitsFirst = spec.Fails
@@ -97,7 +100,15 @@ func (d *decoder) needsEntries(c spec.State, index uint64) bool {
 	s := d.s
 	isOfLeader := index > d.leaderOf(c.CurrentTerm).inherited
 	lacksEntry := index > max(s.end, s.writes.reach) || isOfLeader && !s.hasFrom(c.CurrentTerm, index)
-	return lacksEntry || d.showsLogEnd() && d.takesEntriesUnasked(c)
+	return lacksEntry || d.appliesUnreceived(index) || d.showsLogEnd() && d.takesEntriesUnasked(c)
+}
+
+// appliesUnreceived reports whether the line applies an entry that no request so far has brought its server, and shows no log that lacks it.
+func (d *decoder) appliesUnreceived(index uint64) bool {
+	l, s := d.l, d.s
+	isOfLaterTerm := l.number[names.EntryTerm] > max(s.told.matchedIn, s.led, s.endTerm)
+	isBeyondLog := index > max(s.end, s.told.matched, s.writes.reach) && s.told.matchedIn == s.term
+	return l.event.Step == names.Apply && !d.showsLogEnd() && (isOfLaterTerm || isBeyondLog)
 }
 
 // endCommit adds the awaited commit after the line of a message. The doubt stays unless that allows it.

@@ -271,7 +271,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.rememberVote(c.VotedFor)
 	}
 	if has(&c, spec.HasCommit) {
-		s.commit, s.commitTerm, s.countsNext = c.CommitIndex, 0, false
+		s.commit, s.commitTerm, s.countsNext, s.told.shownIn = c.CommitIndex, 0, false, s.term
 		d.shared().committed = max(d.shared().committed, s.commit)
 		if s.role == spec.Leader {
 			s.commitTerm, s.told.allowed = s.term, max(s.told.allowed, s.commit)
@@ -285,6 +285,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 // rememberEnd notes where the log in c ends.
 func (d *decoder) rememberEnd(c spec.State) {
 	if has(&c, spec.HasLastIndex) {
+		d.noteBootstrap(c)
 		d.testForwarded(c)
 		d.confirmEarlyAppend(&c)
 		d.confirmQueued(&c)

@@ -23,13 +23,14 @@ type timeoutLine struct {
 
 // timeouts is what the Timeouts of one server have left open.
 type timeouts struct {
-	began      uint64 // the term of the last one that was read as an election
-	raised     uint64 // like began, but only if the term was new to the cluster, and an earlier one of the server was known
-	unsureTerm uint64 // the term of the first one, if the server may have had that before, until it acts as a candidate in it
-	afterVote  uint64 // the last term in which one has followed a vote for another, and no election of its own
-	preVoted   uint64 // the last term in which the server was granted a pre-vote that none had begun
-	askedAbout uint64 // the term that its last pre-vote without a mark would begin; see unmarked.go
-	keptTerm   uint64 // the last term that one has kept, although its event has raised terms; see keptterm.go
+	began            uint64 // the term of the last one that was read as an election
+	raised           uint64 // like began, but only if the term was new to the cluster, and an earlier one of the server was known
+	unsureTerm       uint64 // the term of the first one, if the server may have had that before, until it acts as a candidate in it
+	afterVote        uint64 // the last term in which one has followed a vote for another, and no election of its own
+	preVoted         uint64 // the last term in which the server was granted a pre-vote that none had begun
+	askedAbout       uint64 // the term that its last pre-vote without a mark would begin; see unmarked.go
+	earlyCandidateOf uint64 // the next term, while it shows the role Candidate in the old one
+	keptTerm         uint64 // the last term that one has kept, although its event has raised terms; see keptterm.go
 
 	mayPreVote   bool // the last one may only have begun a pre-vote
 	retries      bool // the server had asked for votes in the term that the last one shows

@@ -1,0 +1,16 @@
+package plain
+
+import (
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// hashicorp/raft and etcd-io/raft write the first configuration into the log before any election. So a whole run need not start empty.
+
+// noteBootstrap takes a state c that shows the end of a log. The entries with which a server starts before any election need no leader.
+func (d *decoder) noteBootstrap(c spec.State) {
+	isFirstState := d.l.event.Step == names.Restart && d.s.writes.endShownIn == 0 && d.s.restartedIn == 0
+	if isFirstState && c.LastIndex > 0 && c.LastTerm <= c.CurrentTerm && d.c.WholeRun && !d.shared().campaigns {
+		d.c.Profile.BootstrapTerm = max(d.c.Profile.BootstrapTerm, c.LastTerm, 1)
+	}
+}
