@@ -67,7 +67,7 @@ func (r *reader) takeOverFromActions() {
 func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	line := gjson.ParseBytes(rec.Data)
 	if line.Get("preVote").Bool() && a.Message.Type != spec.NoMessage { // the native reader has taken it for a vote
-		a.Kind, a.Message, a.Flags = spec.Observe, spec.Message{}, a.Flags|spec.LinesLost
+		a.Kind, a.Message = spec.Observe, spec.Message{}
 		return
 	}
 	isMessageRead := line.Get("message.from").Exists() || line.Get("message.to").Exists()

@@ -47,8 +47,10 @@ func (d *decoder) followHiddenHeartbeat(index uint64) {
 	d.learn(conventions.CommitRequests, false)
 }
 
+const hiddenHeartbeat = "hidden heartbeat"
+
 func (d *decoder) doubtHiddenCommit(c hiddenCommit) {
-	d.raise("hidden heartbeat", fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log each heartbeat", d.c.NameOf(c.server), c.index))
+	d.raise(hiddenHeartbeat, fmt.Sprintf("%s commits entry %d, and no request on its lines lets it; log each heartbeat", d.c.NameOf(c.server), c.index))
 }
 
 // hasHiddenHeartbeat says whether a heartbeat without a line explains that index.
@@ -77,16 +79,22 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 	return spec.Unknown
 }
 
-// noteHeartbeat takes a request that has arrived. The first heartbeat with a line ends the excuse, unless it brings that very index.
+// noteHeartbeat takes a request that has arrived. A heartbeat with a line ends the excuse, unless the first to that server brings its index.
 func (d *decoder) noteHeartbeat(x exchange) {
 	m, hidden := &d.s.request, d.c.hiddenCommit
 	isEmpty := x.request == spec.AppendEntriesRequest && d.l.event.Receives && m.Has&spec.MsgEntries != 0 && m.Entries == 0
 	d.c.showsEmptyRequests = d.c.showsEmptyRequests || isEmpty
-	if x.request != spec.HeartbeatRequest || d.c.showsHeartbeats {
+	if x.request != spec.HeartbeatRequest {
 		return
 	}
-	d.c.showsHeartbeats = true
-	if hidden.index > d.c.serverOf(hidden.server).told.allowed {
-		d.doubtHiddenCommit(hidden)
+	if d.c.showsHeartbeats = true; hidden.index == 0 {
+		return
+	}
+	d.doubtHiddenCommit(hidden)
+	if hidden.server == d.s.id {
+		d.c.hiddenCommit = hiddenCommit{}
+		if hidden.index <= d.s.told.allowed {
+			conventions.Settle(&d.c.Recording, hiddenHeartbeat)
+		}
 	}
 }

@@ -22,7 +22,8 @@ func (d *decoder) testHiddenOffer(s *server) {
 	voter, term := d.s, s.term+1
 	last := spec.Entry{Index: voter.end, Term: voter.endTerm}
 	showsOnlyState := d.l.event.Step == names.RequestVote && d.l.result == spec.Unknown && d.named(names.Vote) == s
-	showsOnlyGrant := d.l.grantsVote() && !d.l.event.HasDirection() && d.showsLogEnd() // without states, a no-op may have had no line
+	hidesOffer := !d.l.event.HasDirection() && !d.l.hasAny(names.OfferedIndex, names.LastIndex)
+	showsOnlyGrant := d.l.grantsVote() && hidesOffer && d.showsLogEnd() // without states, a no-op may have had no line
 	isNew := voter.vote != s.id || voter.term < term
 	votes := isNew && d.termOnLine() == term && (showsOnlyState || showsOnlyGrant)
 	if !d.isAction() || !votes || !s.isBehind(last) {

@@ -16,7 +16,8 @@ func (d *decoder) renameEarlyCandidate() {
 	case l.role != spec.Candidate, s.role >= spec.Candidate, s.early.Role == spec.Candidate && s.early.Has != 0: // no line has shown it step down
 		s.timeouts.earlyCandidateOf = 0
 	case l.event.Step != names.Timeout:
-		if s.timeouts.earlyCandidateOf == next {
+		mustShowFollower := l.stepsDown() && d.c.showsAfter&spec.HasRole != 0 && !d.actionsPrecede()
+		if s.timeouts.earlyCandidateOf == next && !mustShowFollower {
 			l.role = spec.Follower
 		}
 	case s.hasAnnounced(next - 1): // that election has made it one
