@@ -22,7 +22,11 @@ func (m *Machine) applyDeclarations(s *server, a *Action) {
 	// First, the state in which s starts.
 	mayLackLines := m.missing.anyLine || m.missing.lostLines || a.Flags&OwnLinesLost != 0
 	switch {
-	case mayLackLines || g.Profile.BootstrapTerm != 0: // then s need not be empty
+	case mayLackLines: // then s need not be empty
+	case g.Profile.BootstrapTerm != 0:
+		if g.WholeRun && g.Plain && !g.OfStates && s.isOnFirstLine() {
+			m.startBootstrapped(s, a)
+		}
 	case g.WholeRun && s.isOnFirstLine():
 		s.startEmpty(m.by)
 		s.voters.countBy(a.Before.Config, a.Before.Config) // it has had no others, so even a win on this line is counted

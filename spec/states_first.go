@@ -24,6 +24,19 @@ func (m *Machine) presetTerm(s *server, c *State) {
 // hasNeverTimedOut reports whether no line has shown a term in which s began an election.
 func (s *server) hasNeverTimedOut() bool { return s.campaigns.lastTerm == 0 }
 
+// startBootstrapped takes the first event of s. Unless that is a start which shows its log, it may have any bootstrapped entries.
+func (m *Machine) startBootstrapped(s *server, a *Action) {
+	if a.Kind == Restart && a.shows(HasLastIndex) {
+		m.bootstrapLog(s, a)
+		return
+	}
+	s.startEmpty(m.by)
+	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by)
+	s.commit.upTo(m.bootstrapEnd, m.by)
+	s.logs.allowAppendsIn(m.Group.Profile.BootstrapTerm)
+	m.allowLogsOnDisk(s)
+}
+
 // bootstrapLog gives s the first entries of its log, which no leader has written.
 func (m *Machine) bootstrapLog(s *server, a *Action) {
 	c, bootstrapTerm := &a.After, m.Group.Profile.BootstrapTerm

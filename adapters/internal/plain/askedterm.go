@@ -22,11 +22,10 @@ func (d *decoder) followAskedTerm() {
 	l, asked, e := d.l, &d.c.asked, d.l.event
 	own := l.number[names.OwnTerm]
 	if len(asked.of) > 0 && l.has(names.OwnTerm) {
-		mayBeWithinStep := l.stepsDown() || e.Sends || e.Step == names.Persist
 		mayHaveLostTerm := e.Step.Topic() == names.OfProcess // another rule judges that
 		if own >= asked.of[d.s.id] || mayHaveLostTerm {
 			delete(asked.of, d.s.id)
-		} else if !mayBeWithinStep {
+		} else if !l.stepsDown() { // that line may stand within the handler
 			asked.isInDoubt = true
 		}
 	}
@@ -49,8 +48,7 @@ func (d *decoder) noteAskedTerm(term uint64) {
 		return
 	case d.asksForVote() || getsVote: // even before that step, a candidate is in its term
 		hasRaisedTerm := s.timeouts.mayHaveBegun && d.c.first.showsEffect
-		hasTimedOut := s.hasAnnounced(term) && !hasRaisedTerm || s.hasKept(term-1) || s.timeouts.askedAbout == term
-		asked.isInDoubt = hasTimedOut || asked.of[s.id] == term
+		asked.isInDoubt = s.hasAnnounced(term) && !hasRaisedTerm || s.timeouts.askedAbout == term
 	case l.result != spec.Holds: // a server that has a leader may refuse or ignore the request, and keep its term
 		return
 	case l.event.Response, asker.id == spec.Nil, asker.term >= term && asked.of[asker.id] != term:

@@ -9,7 +9,7 @@ import (
 
 // noteBootstrap takes a state c that shows the end of a log. The entries with which a server starts before any election need no leader.
 func (d *decoder) noteBootstrap(c spec.State) {
-	isFirstState := d.l.event.Step == names.Restart && d.s.writes.endShownIn == 0 && d.s.restartedIn == 0
+	isFirstState := d.l.event.Step == names.Restart && d.s.writes.endShownIn == 0
 	isOfFirstTerm := c.CurrentTerm == 1 && c.LastTerm <= 1 // a later one needs the profile
 	if isFirstState && c.LastIndex > 0 && isOfFirstTerm && d.c.WholeRun && !d.shared().campaigns {
 		d.c.Profile.BootstrapTerm = max(d.c.Profile.BootstrapTerm, 1)

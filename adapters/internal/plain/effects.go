@@ -217,7 +217,7 @@ func (u *use) followsWrite() bool { return u.showsAfter&spec.HasLastIndex != 0 }
 func (d *decoder) stateBefore(c spec.State) spec.State {
 	s := d.s
 	before := spec.State{CurrentTerm: s.term, Role: cmp.Or(s.role, spec.Follower), VotedFor: s.vote}
-	if c.Role == spec.PreCandidate && s.role != spec.Leader && d.l.stepsDown() { // a pre-vote needs no line
+	if c.Role == spec.PreCandidate && d.l.stepsDown() { // a pre-vote needs no line
 		before.Role = spec.PreCandidate
 	}
 	if c.CurrentTerm <= s.term {

@@ -14,8 +14,9 @@ import (
 
 // hiddenCommit is the first commit index that we have explained so.
 type hiddenCommit struct {
-	server spec.ID
-	index  uint64
+	server   spec.ID
+	index    uint64
+	isUntold bool // its next request has not brought that index either
 }
 
 // followHiddenHeartbeat takes an index that the current server has committed.
@@ -39,10 +40,10 @@ func (d *decoder) followHiddenHeartbeat(index uint64) {
 	case isExplained == spec.Unknown && index <= s.told.awaited: // its next request decides
 		return
 	case isExplained == spec.Unknown:
-		d.doubtHiddenCommit(hiddenCommit{s.id, index})
+		d.doubtHiddenCommit(hiddenCommit{server: s.id, index: index})
 	case !isRequest: // otherwise it is as likely that this request has had too much effect
 		conventions.Settle(&d.c.Recording, d.earlyCommit())
-		d.c.hiddenCommit = cmp.Or(d.c.hiddenCommit, hiddenCommit{s.id, index})
+		d.c.hiddenCommit = cmp.Or(d.c.hiddenCommit, hiddenCommit{server: s.id, index: index})
 	}
 	d.learn(conventions.CommitRequests, false)
 }
@@ -58,7 +59,7 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 	s, t, step := d.s, d.s.told, d.l.event.Step
 	follows := s.role < spec.Candidate && d.leaderOf(s.term) != nil
 	mayBeEarlier := t.shownIn <= t.matchedIn && !d.l.has(names.Commit) // it may have got one before it left that leader
-	isMatched := index <= t.matched && (t.matchedIn == s.term || index > t.commit)
+	isMatched := index <= t.matched
 	mayChangeCommit := step == names.AdvanceCommit || step == names.Apply || index <= t.awaited || d.isRecorded()
 	leader := d.leaderOf(t.matchedIn)
 	leaderLacksIt := leader != nil && leader.leads(t.matchedIn) && leader.commit < index
@@ -79,22 +80,19 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 	return spec.Unknown
 }
 
-// noteHeartbeat takes a request that has arrived. A heartbeat with a line ends the excuse, unless the first to that server brings its index.
+// noteHeartbeat takes a request that has arrived. A heartbeat with a line ends the excuse, unless the next request to that server brings its index.
 func (d *decoder) noteHeartbeat(x exchange) {
-	m, hidden := &d.s.request, d.c.hiddenCommit
+	m, hidden := &d.s.request, &d.c.hiddenCommit
 	isEmpty := x.request == spec.AppendEntriesRequest && d.l.event.Receives && m.Has&spec.MsgEntries != 0 && m.Entries == 0
 	d.c.showsEmptyRequests = d.c.showsEmptyRequests || isEmpty
-	if x.request != spec.HeartbeatRequest {
-		return
-	}
-	if d.c.showsHeartbeats = true; hidden.index == 0 {
-		return
-	}
-	d.doubtHiddenCommit(hidden)
-	if hidden.server == d.s.id {
-		d.c.hiddenCommit = hiddenCommit{}
-		if hidden.index <= d.s.told.allowed {
+	d.c.showsHeartbeats = d.c.showsHeartbeats || x.request == spec.HeartbeatRequest
+	if hidden.server == d.s.id && !hidden.isUntold && x.keyOfAsker() == names.Leader {
+		if hidden.isUntold = hidden.index > d.s.told.allowed; !hidden.isUntold {
+			*hidden = hiddenCommit{}
 			conventions.Settle(&d.c.Recording, hiddenHeartbeat)
 		}
+	}
+	if x.request == spec.HeartbeatRequest && hidden.index != 0 {
+		d.doubtHiddenCommit(*hidden)
 	}
 }

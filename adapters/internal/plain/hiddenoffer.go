@@ -22,8 +22,7 @@ func (d *decoder) testHiddenOffer(s *server) {
 	voter, term := d.s, s.term+1
 	last := spec.Entry{Index: voter.end, Term: voter.endTerm}
 	showsOnlyState := d.l.event.Step == names.RequestVote && d.l.result == spec.Unknown && d.named(names.Vote) == s
-	hidesOffer := !d.l.event.HasDirection() && !d.l.hasAny(names.OfferedIndex, names.LastIndex)
-	showsOnlyGrant := d.l.grantsVote() && hidesOffer && d.showsLogEnd() // without states, a no-op may have had no line
+	showsOnlyGrant := d.l.grantsVote() && d.showsOnlyOwnLog() // without states, a no-op may have had no line
 	isNew := voter.vote != s.id || voter.term < term
 	votes := isNew && d.termOnLine() == term && (showsOnlyState || showsOnlyGrant)
 	if !d.isAction() || !votes || !s.isBehind(last) {
@@ -36,6 +35,15 @@ func (d *decoder) testHiddenOffer(s *server) {
 		d.addExcuse(offerOf(s), conventions.StaleVote,
 			fmt.Sprintf("server %s granted its vote to %s in term %d; the candidate's log is less up to date than its own", name, candidate, term))
 	}
+}
+
+// showsOnlyOwnLog reports whether the line of a vote shows the end of the voter's log, and not that of the candidate's.
+func (d *decoder) showsOnlyOwnLog() bool {
+	l := d.l
+	if l.has(names.LastIndex) { // beside a role and a vote, a bare key belongs to the state
+		return l.role != spec.UnknownRole && !l.event.HasDirection() && d.mayBeOwnEnd(spec.Message{LogIndex: d.position(names.LastIndex)})
+	}
+	return d.showsLogEnd() && !l.has(names.OfferedIndex)
 }
 
 // testShownOffer takes a state c that shows the end of the log. From its Timeout until it steps down, the log of a server can only grow.
