@@ -70,11 +70,11 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 		return spec.Fails
 	case isMatched && mayChangeCommit && !leaderLacksIt && (follows || mayBeEarlier): // the entry is committed, and the server has it
 		return spec.Holds
-	case isMatched: // the step on this line may as well have changed the index
+	case isMatched && (mayChangeCommit || !d.c.showsEmptyRequests): // the step on this line may as well have changed the index
 		return spec.Unknown
 	case index <= t.commit: // to take leaderCommit beyond the entries of its request is a common fault
 		return spec.Fails
-	case d.c.showsEmptyRequests: // one of those would have matched the entry
+	case d.c.showsEmptyRequests: // one of those would have matched the entry, and its commit would have had a line
 		return spec.Fails
 	}
 	return spec.Unknown
