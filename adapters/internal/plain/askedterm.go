@@ -30,7 +30,8 @@ func (d *decoder) followAskedTerm() {
 		}
 	}
 	isBehindMessage := l.has(names.OwnTerm) && own < l.number[names.MessageTerm]
-	if e.Step == names.RequestVote && isBehindMessage && !l.pre && !asked.isInDoubt && d.isAction() {
+	isUnmarkedVote := e.Step == names.RequestVote && !l.pre && d.isAction()
+	if isUnmarkedVote && isBehindMessage && !asked.isInDoubt {
 		d.noteAskedTerm(l.number[names.MessageTerm])
 	}
 	if asked.isInDoubt {

@@ -59,6 +59,7 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 	s, t, step := d.s, d.s.told, d.l.event.Step
 	follows := s.role < spec.Candidate && d.leaderOf(s.term) != nil
 	mayBeEarlier := t.shownIn <= t.matchedIn && !d.l.has(names.Commit) // it may have got one before it left that leader
+	wasReachable := follows || mayBeEarlier
 	isMatched := index <= t.matched
 	mayChangeCommit := step == names.AdvanceCommit || step == names.Apply || index <= t.awaited || d.isRecorded()
 	leader := d.leaderOf(t.matchedIn)
@@ -68,7 +69,7 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 		return spec.Fails
 	case !follows && t.shownIn == s.term: // it had less when it entered this term
 		return spec.Fails
-	case isMatched && mayChangeCommit && !leaderLacksIt && (follows || mayBeEarlier): // the entry is committed, and the server has it
+	case isMatched && mayChangeCommit && !leaderLacksIt && wasReachable: // the entry is committed, and the server has it
 		return spec.Holds
 	case isMatched && (mayChangeCommit || !d.c.showsEmptyRequests): // the step on this line may as well have changed the index
 		return spec.Unknown
