@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/replay/internal/corecheck"
 	"github.com/tracecheck/tracecheck/replay/internal/module"
 	"github.com/tracecheck/tracecheck/replay/internal/msgcheck"
@@ -78,6 +79,9 @@ func (c *Checker) askCore(t *trial, a *spec.Action) {
 	}
 	if t.strongestFinding == aboutTrace {
 		t.core.unaccused++
+	}
+	if conventions.HasWholeStates(&t.group.Recording) {
+		c.refuseState(t, t.core.Stop(a.Ref, "it needs every state, and the earlier ones were read as events"))
 	}
 	if slices.Contains(t.first.Unproved, "wiped-server") {
 		c.refuseState(t, t.core.Stop(a.Ref, "it does not describe a removed server that comes back empty"))

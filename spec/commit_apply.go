@@ -76,11 +76,16 @@ func (m *Machine) apply(s *server, a *Action) {
 		m.checkAppliesKind(s, t, &a.Entries[0])
 	}
 	m.AddFact(&f)
-	if a.HasHash {
-		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
-	}
+	m.noteStateHash(s, a, a.Index)
 	s.applied.between(a.Index, a.Index, m.by)
 	s.applied.upTo(s.snapshot.pendingIndex.N, s.snapshot.pendingIndex.By) // it may load a received snapshot at any time
+}
+
+// noteStateHash records the digest on a line as that of the state machine of s at an index. Before the first entry, the machines may differ.
+func (m *Machine) noteStateHash(s *server, a *Action, index uint64) {
+	if a.HasHash && index > 0 {
+		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: index, Hash: a.Hash})
+	}
 }
 
 // checkAppliesLogged checks that the entry t is applied with the contents that it has in the logs. State Machine Safety

@@ -36,6 +36,7 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if term == s.led.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
 		s.role.allowOnly(only(Follower) | only(PreCandidate))
 	}
+	m.followReader()
 	m.dropImpliedAnswers()
 	m.implyVoteRequest(s, a, term)
 	leads := s.role.shown == Leader && term == s.term.Lo.N

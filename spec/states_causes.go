@@ -13,10 +13,15 @@ const maxShownTerms = 32
 type campaignTerms struct {
 	terms   []uint64
 	since   uint64 // earlier terms may have been dropped from the list
-	isKnown bool   // the list goes back to the server's first line, because that was a state
+	isKnown bool   // the list is complete from that term on, because the lines since have been states
 }
 
 func (c *campaignTerms) beginList() { c.isKnown = true }
+
+// beginListAfter begins the list anew, for the terms above one.
+func (c *campaignTerms) beginListAfter(term uint64) {
+	*c = campaignTerms{since: term + 1, isKnown: true}
+}
 
 func (c *campaignTerms) add(term uint64) {
 	if slices.Contains(c.terms, term) {

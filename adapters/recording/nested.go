@@ -8,6 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -81,16 +82,17 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 	}}
 }
 
-// doubtNativeValue prevents a pass if a later event has a value that its reader leaves out.
-func (r *reader) doubtNativeValue(rec *ingest.Record, out *adapters.Outcome) {
+// doubtNativeValue prevents a pass if a later event a has a value that its reader leaves out.
+func (r *reader) doubtNativeValue(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
-	if r.signs == ofUncastVote && mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
+	if r.signs&^ofSharedValue == ofUncastVote && mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
 		out.Mistakes = append(out.Mistakes, nativeAmongEvents)
 	}
 	if !mayHave("stateHash") && !mayHave("config") {
 		return
 	}
-	if path := nativePath(gjson.ParseBytes(rec.Data)); path != "" {
+	haveVotersChanged := out.Verdict == adapters.Checked && r.in.Groups.List[a.Group].Conventions.Denies(conventions.FixedVoters)
+	if path := nativePath(gjson.ParseBytes(rec.Data), haveVotersChanged); path != "" {
 		out.Mistakes = append(out.Mistakes, adapters.Mistake{
 			Rule: adapters.UnknownKey, About: path,
 			Text: `"` + path + `" is checked only in the native format, which has each message under "message", with "term"`,

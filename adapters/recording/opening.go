@@ -2,7 +2,6 @@ package recording
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -36,7 +35,6 @@ type opening struct {
 	hasFollowerTimeout bool   // likewise beside "currentTerm", and without that mark
 	highestTerm        uint64
 	announced          map[string]uint64 // the next term of each server whose last state is that of a Timeout, and shows a follower
-	config             string
 	lines              []keptLine
 	undecided          int        // how many more lines may show that those with "after" are events; see nested.go
 	actions            []keptLine // those so far
@@ -58,8 +56,7 @@ func (r *reader) survey(l *line, text []byte) {
 	if !o.isOpen || l.shape != ofState {
 		return
 	}
-	o.config = cmp.Or(o.config, strings.Clone(l.text(keyConfig)))
-	needsStates := l.keys&ofDisk != 0 || l.text(keyConfig) != o.config // as events, a lagging disk or a change of the voters would be accused
+	needsStates := l.keys&ofDisk != 0 // as events, a lagging disk would be accused
 	if l.hasOnlyLabel("Timeout") {
 		isExact := l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()
 		o.hasExactTimeout, o.hasFollowerTimeout = o.hasExactTimeout || isExact, o.hasFollowerTimeout || !isExact && l.hasOwnTerm
@@ -140,6 +137,9 @@ func (r *reader) followContradiction() {
 func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
 		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
+	}
+	if l.isAction && r.group != nil {
+		conventions.NoteActionName(&r.group.Recording)
 	}
 	if g := r.group; (l.isEvent || l.hasEntry) && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
 		why := "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"

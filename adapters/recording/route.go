@@ -16,7 +16,7 @@ import (
 // This file decides which reader gets a line. The keys of a line give its shape (line.go), but two shapes overlap with that of an event:
 // {"action":"Restart","server":"a"} is a native action too, and a state may have the label "Timeout". Those lines are events if
 // another line of their input can be nothing else. But a recording may note the message behind a state, and the reader of events knows
-// nothing of disks or changing voters. So the states of an input stay states if one of its first lines fits only a recording.
+// nothing of disks. So the states of an input stay states if one of its first lines fits only a recording.
 
 // shapeOf returns which reader gets a line, given what the user has declared and what the trace has had.
 func (r *reader) shapeOf(l *line) shape {
@@ -43,6 +43,9 @@ func (r *reader) shapeOf(l *line) shape {
 func (r *reader) isEvent(l *line) bool {
 	saysMore := l.isAction && (l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction])
 	isExact := l.isStepOfSpec && r.opening.isWholeRun
+	if l.shape == ofState && r.hasSharedKeys && !r.opening.isWholeRun {
+		return false
+	}
 	isUndeclared := r.in.Groups.WholeRun && r.in.Headers.Lines == 0 // only a header says that a program's own names are mere labels
 	return l.isEvent || l.hasMessage && isUndeclared || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
 }
@@ -103,6 +106,7 @@ func (r *reader) noteRecording(l *line, text []byte) {
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
 		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !l.isAction && !l.hasMessage
 	}
+	r.hasSharedKeys = r.hasSharedKeys || l.keys&ofBothReaders != 0 && !r.areEvents[ofState]
 	switch {
 	case r.keepsStates, r.areEvents[ofState]:
 	case l.shape == ofHeader: // only the reader of states knows a bootstrapped log
@@ -126,12 +130,14 @@ func (l *line) isOnlyOfCalls(text []byte) bool {
 
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
 
+// ofBothReaders are the keys of a recording that the events of a whole run may have too; see voters.go.
+const ofBothReaders = 1<<keyConfig | 1<<keyStateHash
+
 // hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
 // too, so they count only beside "term", which the manual's events call "currentTerm".
 func (l *line) hasKeysOfRecording() bool {
-	const sure = ofDisk | 1<<keyConfig | 1<<keyStateHash
 	hasLogOfState := !l.hasOwnEnd && (l.has(keySnapshotIndex) || l.documented.has(keyLastIndex) && !l.has(keyLog))
-	return l.keys&sure != 0 || l.hasTermOfState() && hasLogOfState
+	return l.keys&ofDisk != 0 || l.hasTermOfState() && hasLogOfState
 }
 
 func (l *line) hasTermOfState() bool { return l.documented.has(keyTerm) && !l.hasOwnTerm }
@@ -151,5 +157,5 @@ func isFlatEvent(text []byte) bool {
 // isOnlyEvent reports whether a line has the name of an action, and cannot go to the reader of states.
 func (r *reader) isOnlyEvent(rec *ingest.Record) bool {
 	namesAction, hasState := r.events.NamesAction(rec)
-	return namesAction && (r.areEvents[ofState] || !r.seen[ofState] && !hasState)
+	return namesAction && (r.areEvents[ofState] && !r.hasSharedKeys || !r.seen[ofState] && !hasState)
 }

@@ -3,6 +3,7 @@ package recording
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -29,13 +30,17 @@ func hidesRequest(line gjson.Result) bool {
 	return line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
 }
 
-// nativePaths have the values that only the reader of native actions checks.
-var nativePaths = []string{"stateHash", "after.config", "entry.config"}
+const pathOfNestedVoters = "after.config"
 
-// nativePath returns the first of those that a line has, or "".
-func nativePath(line gjson.Result) string {
-	if i := slices.IndexFunc(nativePaths, func(path string) bool { return line.Get(path).Exists() }); i >= 0 {
-		return nativePaths[i]
+// nativePath returns the path of a value on a line that only the reader of native actions checks, or "".
+func nativePath(line gjson.Result, haveVotersChanged bool) string {
+	switch {
+	case line.Get("entry.config").Exists():
+		return "entry.config"
+	case line.Get(pathOfNestedVoters).Exists() && haveVotersChanged:
+		return pathOfNestedVoters
+	case line.Get("stateHash").Exists() && strings.Contains(line.Get("action").Str, "Snapshot"):
+		return "stateHash"
 	}
 	return ""
 }
@@ -49,12 +54,13 @@ func castsNoVote(line gjson.Result) bool {
 type signs uint8
 
 const (
-	ofNativeValue   signs = 1 << iota // see [nativePaths]
+	ofNativeValue   signs = 1 << iota // see [nativePath]
 	ofNativeMessage                   // which the reader of events takes too
 	ofProfile                         // of which that reader takes only a part
 	ofEventKey                        // which the native format refuses
 	ofHiddenRequest
 	ofUncastVote
+	ofSharedValue // which the reader of events takes too, but is typical of native actions
 )
 
 // wordsOfSigns are those of which a line needs one to matter after a native message. To parse all would slow short traces by a fifth.
@@ -67,10 +73,14 @@ func (s signs) with(text []byte) signs {
 		return s
 	}
 	line := gjson.ParseBytes(text)
-	return s | ofNativeValue.when(nativePath(line) != "") |
+	s |= ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists())
+	hasHash := line.Get("stateHash").Exists()
+	isHashRead := hasHash && line.Get("action").Str == "Apply" && !s.has(ofEventKey) // the other reader could not compare with it
+	changesVoters := line.Get("action").Str == "ChangeConfiguration"
+	return s | ofNativeValue.when(nativePath(line, changesVoters) != "" || isHashRead) |
+		ofSharedValue.when(hasHash || line.Get(pathOfNestedVoters).Exists()) |
 		ofNativeMessage.when(line.Get("message.term").Exists()) |
 		ofProfile.when(line.Get("profile").Exists()) |
-		ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists()) |
 		ofHiddenRequest.when(hidesRequest(line)) |
 		ofUncastVote.when(castsNoVote(line))
 }
@@ -85,7 +95,9 @@ func (s signs) when(isShown bool) signs {
 func (s signs) has(all signs) bool { return s&all == all }
 
 // areNative reports whether no further line can make events of these.
-func (s signs) areNative() bool { return s.has(ofNativeValue) || s.has(ofNativeMessage|ofProfile) }
+func (s signs) areNative() bool {
+	return s.has(ofNativeValue) || s.has(ofNativeMessage) && s&(ofProfile|ofSharedValue) != 0
+}
 
 func (s signs) areEvents() bool {
 	fitsBadly := s.has(ofHiddenRequest) || s.has(ofUncastVote) && !s.has(ofProfile) // as native actions, they would be accused

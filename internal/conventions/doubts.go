@@ -58,3 +58,14 @@ func LeavingOpen(v Value, c Convention) Value {
 
 // IsOpen reports whether c is denied only by [LeavingOpen].
 func IsOpen(v Value, c Convention) bool { return v.open&(1<<c) != 0 }
+
+// Forgetting returns v without what the lines have shown about some conventions. What the user has stated stays.
+func Forgetting(v Value, all ...Convention) Value {
+	for _, c := range all {
+		if !v.States(c) {
+			v = v.Learning(c, false)
+			v.no &^= 1 << c
+		}
+	}
+	return v
+}

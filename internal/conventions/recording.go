@@ -23,7 +23,7 @@ type Recording struct {
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 	isTied     bool   `state:"-"`
@@ -74,6 +74,12 @@ func MemoryOfReader(r *Recording) *any { return &r.reader }
 
 // NoteWholeState notes an event that has the whole state of its server, as a recording would.
 func NoteWholeState(r *Recording) { r.hasWholeStates = true }
+
+// NoteActionName notes a state beside the name of an action, under the keys of an event.
+func NoteActionName(r *Recording) { r.namesActions = true }
+
+// NamesActions reports whether [NoteActionName] was called.
+func NamesActions(r *Recording) bool { return r.namesActions }
 
 // NoteLogAfterWrite notes that such an event has handled a request, and has the entries of that request in its log.
 func NoteLogAfterWrite(r *Recording) { r.logsFollowWrites = true }

@@ -59,3 +59,16 @@ var (
 	ReplicaOf any // func(*kraft.Machine, spec.ID, *kraft.Action) Replica
 	NameStep  any // func(*spec.Machine, *spec.Action) string
 )
+
+// StatesOnly says that a line with a whole state is read as that state, whatever event it has.
+type StatesOnly struct{ isSet bool }
+
+func (s *StatesOnly) statesOnly() *StatesOnly { return s }
+
+type groups interface{ statesOnly() *StatesOnly }
+
+// SetStatesOnly sets the [StatesOnly] of a trace's groups.
+func SetStatesOnly(g groups, isSet bool) { g.statesOnly().isSet = isSet }
+
+// AreStatesOnly returns it.
+func AreStatesOnly(g groups) bool { return g.statesOnly().isSet }

@@ -32,7 +32,9 @@ func (d *decoder) testData() {
 		return
 	}
 	for _, path := range l.mayBeData {
-		d.compareData(path, l.number[k], gjson.Get(jsonline.View(d.rec.Data), path).Raw)
+		if !l.isStateHash(path) {
+			d.compareData(path, l.number[k], gjson.Get(jsonline.View(d.rec.Data), path).Raw)
+		}
 	}
 	if firstWord, rest, found := strings.Cut(l.applied, " "); found { // that word tells "applying …" from "applied …"
 		d.compareData(inSentence+firstWord, l.number[k], strconv.Quote(rest))

@@ -163,12 +163,12 @@ func TestUnwrittenEntryIsOneFinding(t *testing.T) {
 	assert.Contains(t, string(findings[0].Line), request)
 }
 
-// TestLateNativeValue: the first lines have made the input one of events, whose reader leaves out "stateHash", and checks "before".
+// TestLateNativeValue: the first lines have made the input one of events, whose reader leaves out the voters of an entry, and checks "before".
 func TestLateNativeValue(t *testing.T) {
 	text := wholeHeader + write(draw(1, 200, ""), func(s *step) object { return wordings[2].line(s, true) }, true)
 	for value, want := range map[string]string{
 		`"note":"stateHash"`:         "conforms",
-		`"stateHash":"ab"`:           "inconclusive",
+		`"entry":{"config":["n1"]}`:  "inconclusive",
 		`"before":{"currentTerm":0}`: fmt.Sprint("violation at ", strings.Count(text, "\n")),
 	} {
 		got, detail := outcome(judge(t, strings.TrimSuffix(text, "}\n")+","+value+"}\n", check.Options{}))
@@ -189,7 +189,7 @@ func TestNestedEventsInSeveralFiles(t *testing.T) {
 	assert.Equal(t, "conforms", got, detail)
 	assert.EqualValues(t, "inconclusive", run("n3", "").Summary.Verdict)
 
-	r := run("n1", `,"stateHash":"ab"`)
+	r := run("n1", `,"entry":{"config":["n1"]}`)
 	assert.EqualValues(t, "inconclusive", r.Summary.Verdict)
 	assert.Contains(t, r.Findings[0].Message, "pass -a json")
 }

@@ -1,0 +1,49 @@
+package plain
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/header"
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A whole run of events counts majorities of the declared voters, until a line says that they change. "config" can say so too.
+
+// reconfigures reads a change of the voters. Programs do not log one fully enough to follow it, so no majority is judged after it.
+func (d *decoder) reconfigures() {
+	if d.c.elected || d.l.isStated() { // before the first election, such a line only sets up the initial cluster
+		d.learn(conventions.FixedVoters, false)
+	}
+}
+
+// findConfig returns the path of the configuration that a server uses, or "".
+func findConfig(line gjson.Result) string {
+	for _, path := range [...]string{"config", "after.config"} {
+		if line.Get(path).Type == gjson.JSON {
+			return path
+		}
+	}
+	return ""
+}
+
+// testConfig doubts an action that shows other voters than the declared ones, although no line has changed them.
+func (d *decoder) testConfig() {
+	l, declared := d.l, d.c.ConfigOf(d.c.Voters)
+	mayChange := l.event.Step == names.Reconfigure || !d.holds(conventions.FixedVoters)
+	if l.configPath == "" || !d.isAction() || declared == nil || mayChange {
+		return
+	}
+	shown, _ := header.ReadMembers(gjson.Get(jsonline.View(d.rec.Data), l.configPath))
+	isKnown := func(name string) bool { return d.c.Find(name) != spec.Nil } // otherwise it may list addresses, or settings
+	if !slices.ContainsFunc(shown.Voters, isKnown) || slices.Equal(d.c.ConfigOf(shown.In(d.c.Group)).Quorums, declared.Quorums) {
+		return
+	}
+	d.learn(conventions.FixedVoters, false)
+	d.raise("other voters", fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
+}

@@ -1,0 +1,43 @@
+package recording
+
+import (
+	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
+
+// The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
+// another one, the flat states go to the reader that can follow a change.
+
+// followVoters gives the states to their own reader, for good, if one has other voters or an entry that sets them, or if the check asks for that.
+func (r *reader) followVoters(l *line) {
+	isAskedFor := l.shape == ofState && hidden.AreStatesOnly(r.in.Groups)
+	if !l.has(keyConfig) && !isAskedFor || r.keepsStates || !r.hasHeader() {
+		return
+	}
+	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
+	if !isAskedFor && !r.hasOtherVoters(g, l.text(keyConfig)) && !strings.Contains(l.text(keyLog), `"config"`) {
+		return
+	}
+	r.keepsStates, r.areEvents[ofState], r.opening = true, false, opening{}
+	for _, g := range r.in.Groups.List { // the choice of the reader holds for all groups
+		g.Adopt(conventions.Forgetting(g.Conventions, ofEventLines...))
+	}
+	if r.heads != nil && r.scouted == nil { // a scout is ahead of the other files
+		r.heads.NeedStates = true
+	}
+}
+
+// ofEventLines are the conventions that say which messages and steps have events. Among states, none has.
+var ofEventLines = []conventions.Convention{
+	conventions.Acks, conventions.Receipts, conventions.VoteReceipts, conventions.AckReceipts, conventions.Requests, conventions.CommitRequests,
+	conventions.EveryMessage, conventions.Writes, conventions.EachEntry, conventions.HiddenNoOp, conventions.Applies,
+}
+
+// hasOtherVoters reports whether a configuration is not the declared one, or is unreadable. The settings of an application are none.
+func (r *reader) hasOtherVoters(g *group, config string) bool {
+	r.mistakes.Reset()
+	id := r.parseConfig(g, config)
+	return id != 0 && id != g.Voters || len(r.mistakes.List) > 0
+}
