@@ -30,7 +30,8 @@ type Options struct {
 	// Spec is the user's specification, in place of a built-in machine and of Adapter; otherwise nil.
 	Spec *userspec.Specification
 
-	beside *userspec.Specification // see [Beside]
+	beside   *userspec.Specification // see [Beside]
+	asStates bool                    // see [AsStates]
 
 	// Apart is told why files are not checked as one cluster, and Note what else the user should know about the input,
 	// such as files that were skipped. Both may be nil.
@@ -89,3 +90,9 @@ type OptionError struct{ Err error }
 func (e OptionError) Error() string { return e.Err.Error() }
 
 func (e OptionError) Unwrap() error { return e.Err }
+
+// AsStates returns options under which a line with a whole state is that state, even beside an action and its message.
+func AsStates(o Options) Options {
+	o.asStates = true
+	return o
+}
