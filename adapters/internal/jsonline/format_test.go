@@ -98,3 +98,18 @@ func TestFullTrie(t *testing.T) {
 	}
 	require.Zero(t, calls)
 }
+
+// TestEachFixedByteIsCompared: fixed text is compared in words, and none of its bytes may fall between them.
+func TestEachFixedByteIsCompared(t *testing.T) {
+	for length := range 3 * wordsSize {
+		word := strings.Repeat("w", length)
+		line := fmt.Sprintf(`{"a%s":true,"uint":1,"b%s":true}`, word, word)
+		p := exampleParser(new(int))
+		p.parse(line, &p.object)
+		require.NotNil(t, p.trie.match(line), line)
+		for i := range len(line) {
+			require.Nil(t, p.trie.match(line[:i]+"#"+line[i+1:]), "byte %d of %s", i, line)
+			require.Nil(t, p.trie.match(line[:i]), "the first %d bytes of %s", i, line)
+		}
+	}
+}

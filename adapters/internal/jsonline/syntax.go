@@ -1,7 +1,6 @@
 package jsonline
 
 import (
-	"encoding/binary"
 	"math/bits"
 	"slices"
 	"strings"
@@ -177,7 +176,7 @@ func skipNumber(s string, i int) int {
 func skipDigits(s string, i int) int {
 	start := i
 	if i >= 0 && i+8 <= len(s) { // each half of a time stamp has about eight
-		i += leadingDigits(binary.LittleEndian.Uint64(Bytes(s[i:i+8])) ^ zeros)
+		i += leadingDigits(wordAt(s, i) ^ zeros)
 	}
 	for uint(i) < uint(len(s)) && s[i]-'0' <= 9 {
 		i++
@@ -210,6 +209,20 @@ func scanUnsigned(s string, i int) (n uint64, end int) {
 	return n, end
 }
 
+// scanLongUnsigned is [scanUnsigned] for a number that probably has eight digits or more. It reads eight at a time.
+func scanLongUnsigned(s string, i int) (n uint64, end int) {
+	for end = i; end+8 <= len(s) && leadingDigits(wordAt(s, end)^zeros) == 8; end += 8 {
+		n = n*1e8 + joinDigits(wordAt(s, end)^zeros)
+	}
+	for ; end < len(s) && s[end]-'0' <= 9; end++ {
+		n = n*10 + uint64(s[end]-'0')
+	}
+	if end == i || end-i > 19 || s[i] == '0' {
+		return scanUnsigned(s, i)
+	}
+	return n, end
+}
+
 // scanPlainText reads the inside of a string that is not empty and has no escapes.
 func scanPlainText(s string, i int) (found string, end int) {
 	for end = i; uint(end) < uint(len(s)) && s[end] >= ' ' && s[end] != '\\'; end++ {
@@ -231,24 +244,28 @@ func leadingDigits(x uint64) int {
 	return bits.TrailingZeros64((x+0x7676767676767676|x)&0x8080808080808080) / 8
 }
 
+// joinDigits returns the number that eight values from 0 to 9 stand for. It joins neighbours: to pairs, to fours, to all eight.
+func joinDigits(x uint64) uint64 {
+	x = x * (10<<8 + 1) >> 8 & 0x00ff00ff00ff00ff
+	x = x * (100<<16 + 1) >> 16 & 0x0000ffff0000ffff
+	return x * (10000<<32 + 1) >> 32
+}
+
 var powersOfTen = [...]uint64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8}
 
 // Digits reads the digits at the start of s. The value overflows if there are more than 19.
 func Digits(s string) (value uint64, length int) {
-	for ; len(s) >= 8; s = s[8:] {
-		x := binary.LittleEndian.Uint64(Bytes(s)) ^ zeros
+	for length+8 <= len(s) {
+		x := wordAt(s, length) ^ zeros
 		n := leadingDigits(x)
-		// Drop what follows the digits. Then join neighbours: to pairs, to fours, to all eight.
-		x <<= uint(64 - 8*n)
-		x = x * (10<<8 + 1) >> 8 & 0x00ff00ff00ff00ff
-		x = x * (100<<16 + 1) >> 16 & 0x0000ffff0000ffff
-		value, length = value*powersOfTen[n]+x*(10000<<32+1)>>32, length+n
+		x <<= uint(64 - 8*n) // drop what follows the digits
+		value, length = value*powersOfTen[n]+joinDigits(x), length+n
 		if n < 8 {
 			return value, length
 		}
 	}
-	for i := 0; i < len(s) && s[i]-'0' <= 9; i++ {
-		value, length = value*10+uint64(s[i]-'0'), length+1
+	for ; length < len(s) && s[length]-'0' <= 9; length++ {
+		value = value*10 + uint64(s[length]-'0')
 	}
 	return value, length
 }

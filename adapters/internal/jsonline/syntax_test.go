@@ -52,3 +52,16 @@ func TestDigits(t *testing.T) {
 		}
 	}
 }
+
+func TestLongNumbersAreReadLikeShortOnes(t *testing.T) {
+	for _, all := range []string{"9081726354453627180999999", "0081726354453627180999999"} {
+		for n := range len(all) + 1 {
+			for _, after := range []string{"", "}", ":12345678", "/12345678", "\xb912345678"} {
+				line := "1:" + all[:n] + after
+				want, wantEnd := scanUnsigned(line, 2)
+				value, end := scanLongUnsigned(line, 2)
+				require.Equal(t, []any{want, wantEnd}, []any{value, end}, "%q", line)
+			}
+		}
+	}
+}

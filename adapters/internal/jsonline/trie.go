@@ -37,16 +37,22 @@ type value struct {
 
 // node is a hole and the fixed text after it. Either may be missing.
 type node struct {
-	hole  kind
-	fixed string
-	words words // the same text, if it is short
+	hole   kind
+	isLong bool // the hole has had a long value, such as a time stamp; this only chooses how a number is read
+	fixed  string
+	tail   words // the end of the same text
 
 	holes    *node     // the first child that begins with a hole
 	sibling  *node     // the next such child of the same parent
-	firsts   string    // the first byte of each of the other children
-	children []*node   // those children
+	children []edge    // the other children
 	template *template // that ends here; nil if none does
 	last     []byte    // the array or object that was in the hole last time; mostly it comes again
+}
+
+// edge leads to a child without a hole.
+type edge struct {
+	first byte // of its fixed text
+	to    *node
 }
 
 // template says which hole goes into which field.
@@ -94,13 +100,15 @@ func (t *trie) search(n *node, line string, i int, holes uint8) *template {
 // matchStart is [trie.match] for a text that may go on after its first object.
 //
 // A check spends more time here than anywhere else. So the common cases call nothing that the
-// compiler cannot inline: a number, a name without escapes, and short fixed text.
+// compiler cannot inline: a short number, a name without escapes, and fixed text.
 func (t *trie) matchStart(line string) (fits *template, length int) {
 	n, i, holes := &t.root, 0, uint8(0)
 	for uint(i) < uint(len(line)) {
 		next, end, v := n.holes, failed, &t.found[holes%mostHoles]
 		switch {
 		case next == nil:
+		case next.hole == unsigned && next.isLong:
+			v.number, end = scanLongUnsigned(line, i)
 		case next.hole == unsigned:
 			v.number, end = scanUnsigned(line, i)
 		case next.hole == text:
@@ -109,6 +117,9 @@ func (t *trie) matchStart(line string) (fits *template, length int) {
 			if end = skipNumber(line, i); end != failed {
 				v.text = line[i:end]
 			}
+		case next.repeatsLast(line, i): // each line may show the same configuration
+			end = i + len(next.last)
+			v.text = line[i:end]
 		}
 		if end == failed && next != nil {
 			next, end = next.firstThatFits(line, i, v)
@@ -119,36 +130,52 @@ func (t *trie) matchStart(line string) (fits *template, length int) {
 		} else if next = n.child(line[i]); next == nil {
 			return n.template, i
 		}
-		if len(next.fixed) <= wordsSize && i+wordsSize <= len(line) {
-			if !next.words.areAt(line, i) {
+		// Words that end with the text also fit near the end of the line, where most lines have several nodes.
+		end = i + len(next.fixed)
+		if wordsSize <= end && end <= len(line) {
+			if !next.tail.endAt(line, end) || !next.headIsAt(line, i) {
 				return nil, 0
 			}
 		} else if !strings.HasPrefix(line[i:], next.fixed) {
 			return nil, 0
 		}
-		n, i = next, i+len(next.fixed)
+		n, i = next, end
 	}
 	return n.template, i
 }
 
-// words is short fixed text as two machine words, and a mask for each that has ones where the text is.
+// words is the end of a fixed text as two machine words, and a mask for each that has ones where the text is.
 type words struct{ low, high, lowMask, highMask uint64 }
 
 const wordsSize = 16
 
-// areAt reports whether line[i:] begins with the text. The line must have wordsSize bytes from there on.
-func (w *words) areAt(line string, i int) bool {
-	b := (*[wordsSize]byte)(unsafe.Add(unsafe.Pointer(unsafe.StringData(line)), i))
-	return binary.LittleEndian.Uint64(b[:])&w.lowMask == w.low && binary.LittleEndian.Uint64(b[8:])&w.highMask == w.high
+// endAt reports whether line[:end] ends with the words. That part of the line must have at least wordsSize bytes.
+func (w *words) endAt(line string, end int) bool {
+	return wordAt(line, end-wordsSize)&w.lowMask == w.low && wordAt(line, end-8)&w.highMask == w.high
+}
+
+// headIsAt reports whether line[i:] begins with the fixed text before [node.tail]. The line must have room for the whole text.
+func (n *node) headIsAt(line string, i int) bool {
+	for k := 0; k < len(n.fixed)-wordsSize; k += 8 { // the last word may reach into the tail
+		if wordAt(line, i+k) != wordAt(n.fixed, k) {
+			return false
+		}
+	}
+	return true
+}
+
+// wordAt returns s[i:i+8] as a number. It does not check the bounds.
+func wordAt(s string, i int) uint64 {
+	return binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(unsafe.Pointer(unsafe.StringData(s)), i))[:])
 }
 
 func (n *node) setFixed(fixed string) {
 	var text, mask [wordsSize]byte
-	for i := range copy(text[:], fixed) {
-		mask[i] = 0xff
+	for k := 1; k <= min(len(fixed), wordsSize); k++ {
+		text[wordsSize-k], mask[wordsSize-k] = fixed[len(fixed)-k], 0xff
 	}
 	word := binary.LittleEndian.Uint64
-	n.fixed, n.words = fixed, words{word(text[:]), word(text[8:]), word(mask[:]), word(mask[8:])}
+	n.fixed, n.tail = fixed, words{word(text[:]), word(text[8:]), word(mask[:]), word(mask[8:])}
 }
 
 // firstThatFits tries the holes of n and its siblings on line[i:].
@@ -181,9 +208,9 @@ func (v *value) scanList(line string, i int) (end int) {
 
 // child returns the child whose fixed text begins with a byte, or nil.
 func (n *node) child(first byte) *node {
-	for k := range len(n.firsts) {
-		if n.firsts[k] == first {
-			return n.children[k]
+	for _, e := range n.children {
+		if e.first == first {
+			return e.to
 		}
 	}
 	return nil
@@ -222,8 +249,13 @@ func (n *node) scan(line string, i int) (found string, end int) {
 // longestLast bounds [node.last].
 const longestLast = 512
 
+// repeatsLast reports whether line[i:] begins with the array or object that was in the hole last time.
+func (n *node) repeatsLast(line string, i int) bool {
+	return len(n.last) > 0 && strings.HasPrefix(line[i:], View(n.last))
+}
+
 func (n *node) scanNested(line string, i int) (end int) {
-	if len(n.last) > 0 && strings.HasPrefix(line[i:], View(n.last)) {
+	if n.repeatsLast(line, i) {
 		return i + len(n.last)
 	}
 	if end = skipValue(line, i, holeDepth); end != failed && end-i <= longestLast {
@@ -246,10 +278,10 @@ func (t *trie) fill(with *template, base unsafe.Pointer) {
 // insert adds the template of a line, and reports whether it is new. The trie keeps the line.
 func (t *trie) insert(line string, holes []hole, number int) bool {
 	learned := &template{number: number, holes: len(holes)}
-	n, before, from := &t.root, noHole, 0
+	n, before := &t.root, hole{}
 	for k, h := range holes {
-		n = t.follow(n, before, line[from:h.start])
-		before, from = h.kind, h.end
+		n = t.follow(n, before, line[before.end:h.start])
+		before = h
 		switch a := (assignment{uint32(k), uint32(h.field)}); {
 		case h.kind == unsigned:
 			learned.numbers = append(learned.numbers, a)
@@ -257,7 +289,7 @@ func (t *trie) insert(line string, holes []hole, number int) bool {
 			learned.texts = append(learned.texts, a)
 		}
 	}
-	if n = t.follow(n, before, line[from:]); n.template != nil {
+	if n = t.follow(n, before, line[before.end:]); n.template != nil {
 		t.isAmbiguous = true
 		return false
 	}
@@ -267,9 +299,10 @@ func (t *trie) insert(line string, holes []hole, number int) bool {
 }
 
 // follow goes from n over a hole and the fixed text after it. It adds the nodes that are missing.
-func (t *trie) follow(n *node, hole kind, fixed string) *node {
-	for hole != noHole || fixed != "" {
-		n = t.step(n, hole, fixed)
+func (t *trie) follow(n *node, h hole, fixed string) *node {
+	for h.kind != noHole || fixed != "" {
+		n = t.step(n, h.kind, fixed)
+		n.isLong = n.isLong || h.end-h.start >= 8
 		same := 0
 		for same < min(len(fixed), len(n.fixed)) && fixed[same] == n.fixed[same] {
 			same++
@@ -277,7 +310,7 @@ func (t *trie) follow(n *node, hole kind, fixed string) *node {
 		if same < len(n.fixed) {
 			t.split(n, same)
 		}
-		hole, fixed = noHole, fixed[same:]
+		h, fixed = hole{}, fixed[same:]
 	}
 	return n
 }
@@ -286,7 +319,7 @@ func (t *trie) follow(n *node, hole kind, fixed string) *node {
 func (t *trie) step(n *node, hole kind, fixed string) *node {
 	if hole == noHole {
 		if n.child(fixed[0]) == nil {
-			n.firsts, n.children = n.firsts+fixed[:1], append(n.children, t.newNode(noHole, fixed))
+			n.children = append(n.children, edge{fixed[0], t.newNode(noHole, fixed)})
 		}
 		return n.child(fixed[0])
 	}
@@ -303,9 +336,9 @@ func (t *trie) step(n *node, hole kind, fixed string) *node {
 // split cuts the fixed text of n in two. A new child gets the second part and all that followed n.
 func (t *trie) split(n *node, at int) {
 	rest := t.newNode(noHole, n.fixed[at:])
-	rest.holes, rest.firsts, rest.children, rest.template = n.holes, n.firsts, n.children, n.template
+	rest.holes, rest.children, rest.template = n.holes, n.children, n.template
 	n.setFixed(n.fixed[:at])
-	n.holes, n.firsts, n.children, n.template = nil, rest.fixed[:1], []*node{rest}, nil
+	n.holes, n.children, n.template = nil, []edge{{rest.fixed[0], rest}}, nil
 }
 
 func (t *trie) newNode(hole kind, fixed string) *node {
