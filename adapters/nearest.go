@@ -46,8 +46,11 @@ func IsTypo(word, of string) bool {
 
 // plain returns a word in lower case, without separators.
 func plain(word string) string {
-	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(word))
+	return strings.ToLower(separators.Replace(word))
 }
+
+// separators is built once, since that allocates several KB and takes far longer than using it.
+var separators = strings.NewReplacer("_", "", "-", "", " ", "", ".", "")
 
 // editDistance counts the insertions, deletions, substitutions and adjacent swaps that turn a into b. It keeps three
 // rows of the usual table; a swap looks two rows back.
