@@ -11,10 +11,21 @@ import (
 // maxTexts limits the cache of parsed configurations per group.
 const maxTexts = 1024
 
-// config reads a configuration. The result is cached by its text, because every line may repeat it.
+// configText is a configuration and the JSON text that stands for it.
+type configText struct {
+	json string
+	id   spec.ConfigID
+}
+
+// config reads a configuration. The result is cached by its text, because every line may repeat it. json must not be empty.
 func (d *decoder) config(key, json string) spec.ConfigID {
 	g := d.group
-	id, ok := g.texts[json]
+	id, ok := g.last.id, true
+	if json != g.last.json { // a comparison is cheaper than a hash, and the configuration rarely changes
+		if id, ok = g.texts[json]; ok {
+			g.last = configText{strings.Clone(json), id}
+		}
+	}
 	if !ok {
 		warning, mistakes := d.warning, len(d.mistakes.List)
 		c := d.parseConfig(key, gjson.Parse(json))
