@@ -183,3 +183,30 @@ func TestAnswersTellOfLostLines(t *testing.T) {
 		require.Equal(t, c.lost, a.Flags&spec.LinesLost != 0, c.lines[len(c.lines)-1])
 	}
 }
+
+// TestOddEntries: entries are read alike before and after their template is learned, also if they are no list of objects.
+func TestOddEntries(t *testing.T) {
+	for ents, want := range map[string][]spec.Entry{
+		`[]`:                                  nil,
+		`[ {"i":1,"t":2} , 7, {"i":3,"t":4}]`: {{Index: 1, Term: 2}, {}, {Index: 3, Term: 4}},
+		`{"first":{"i":1,"t":2}}`:             {{Index: 1, Term: 2}},
+	} {
+		for range 2 {
+			var a spec.Action
+			newDecoder(new(spec.Groups)).Decode(&ingest.Record{Data: []byte(`{"node":"n1","ev":"store","ents":` + ents + `}`)}, &a)
+			require.Equal(t, want, a.Entries, ents)
+		}
+	}
+}
+
+// TestNamesThatEndAlike: such nodes share a place in the cache, and stay apart.
+func TestNamesThatEndAlike(t *testing.T) {
+	d := newDecoder(new(spec.Groups))
+	var servers []spec.ID
+	for _, name := range []string{"a1", "b1", "b1", "a1"} {
+		var a spec.Action
+		d.Decode(&ingest.Record{Data: []byte(`{"node":"` + name + `","ev":"stop"}`)}, &a)
+		servers = append(servers, a.Server)
+	}
+	require.Equal(t, []spec.ID{1, 2, 2, 1}, servers)
+}

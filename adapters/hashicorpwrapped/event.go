@@ -12,6 +12,7 @@ type decoder struct {
 	groups  *spec.Groups
 	group   *spec.Group
 	nodes   map[string]*node
+	recent  [16]*node                `state:"-"` // a cache of nodes, by the last byte of the name
 	configs map[string]spec.ConfigID // by their JSON
 	ends    ends
 	asked   asked
@@ -20,6 +21,7 @@ type decoder struct {
 
 // node is what the decoder remembers about a server between its lines.
 type node struct {
+	name      string `state:"-"` // its key in decoder.nodes; empty until it has been in decoder.recent
 	id        spec.ID
 	role      spec.Role // unknown in a trace that begins in the middle, until it changes
 	term      uint64
@@ -69,6 +71,24 @@ type outcome struct {
 	why     string
 }
 
+// writer returns the node that wrote the line, which must name one.
+func (d *decoder) writer() *node {
+	recent := &d.recent[int(d.node[len(d.node)-1])%len(d.recent)]
+	if *recent != nil && (*recent).name == d.node { // cheaper than a hash
+		return *recent
+	}
+	n := d.nodes[d.node]
+	if n == nil {
+		n = &node{id: d.group.Server([]byte(d.node))}
+		d.nodes[strings.Clone(d.node)] = n
+	}
+	if n.name == "" {
+		n.name = strings.Clone(d.node)
+	}
+	*recent = n
+	return n
+}
+
 // event turns a line into an action.
 func (d *decoder) event(a *spec.Action) outcome {
 	if d.group == nil {
@@ -82,11 +102,7 @@ func (d *decoder) event(a *spec.Action) outcome {
 	if d.node == "" {
 		return outcome{adapters.Damaged, "no node"}
 	}
-	n := d.nodes[d.node]
-	if n == nil {
-		n = &node{id: d.group.Server([]byte(d.node))}
-		d.nodes[string([]byte(d.node))] = n
-	}
+	n := d.writer()
 	a.Server = n.id
 	if late := d.number(n, a); late {
 		return outcome{} // it is not replayed, and changes nothing here
