@@ -23,15 +23,16 @@ func tooManyServers(trace string, servers, limit int) error {
 	return fmt.Errorf("%s: a group has more than %s servers, which is the limit; --max-servers raises it", trace, humanize.Comma(int64(limit)))
 }
 
-// isPastLimit reports whether the group of an action has too many servers. The trace then ends with an error.
+// isPastLimit reports whether the group of an action has too many servers. It runs for each line, and is small enough to be inlined.
 func (d *Driver) isPastLimit(a *spec.Action) bool {
-	servers := d.trace.Groups.List[a.Group].Servers()
-	if servers <= d.maxServers {
-		return false
-	}
+	return d.trace.Groups.List[a.Group].Servers() > d.maxServers
+}
+
+// endAtLimit ends the trace with an error, because the group of an action has too many servers.
+func (d *Driver) endAtLimit(a *spec.Action) {
 	if !d.pastLimit {
+		servers := d.trace.Groups.List[a.Group].Servers()
 		d.trace.err = errors.Join(d.trace.err, tooManyServers(d.trace.Name, servers, d.maxServers))
 	}
 	d.pastLimit = true
-	return true
 }
