@@ -92,3 +92,16 @@ func TestGroupLabels(t *testing.T) {
 		assert.Equal(t, c.want, groups.Label(c.text), why)
 	}
 }
+
+// TestSimilarNamesAreDifferentServers: the names of each pair share their place in the cache of ids.
+func TestSimilarNamesAreDifferentServers(t *testing.T) {
+	for _, pair := range [][2]string{{"1", "a"}, {"1", "11"}, {"n1", "m1"}, {"n1", "na"}, {"n11", "n21"}} {
+		g := new(Groups).Get("", Profile{}, 0)
+		first, second := g.Server([]byte(pair[0])), g.Server([]byte(pair[1]))
+		for range 2 {
+			assert.Equal(t, first, g.Server([]byte(pair[0])), pair)
+			assert.Equal(t, second, g.Server([]byte(pair[1])), pair)
+		}
+		assert.NotEqual(t, first, second, pair)
+	}
+}
