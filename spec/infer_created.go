@@ -3,6 +3,11 @@ package spec
 // Only the leader of a term creates entries of that term. So the entry 5@3, on any line of any server, proves that the leader of
 // term 3 has won with fewer than five entries. This file tells Leader Completeness of such entries.
 
+// mayNameEntry reports whether a line has the term of an entry. Most have none, and save the call of [Machine.noteCreatedEntries].
+func (a *Action) mayNameEntry() bool {
+	return len(a.Entries) > 0 || a.Term != 0 || a.After.lastTerm() != 0
+}
+
 // noteCreatedEntries records each entry that a line of s names by index and term.
 func (m *Machine) noteCreatedEntries(s *server, a *Action) {
 	if a.Flags&Tentative != 0 { // the entries may never be created

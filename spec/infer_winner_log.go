@@ -13,6 +13,12 @@ import (
 //
 // s.campaigns.lastOffer holds that log. [Machine.noteCandidacy] sets it, and [Machine.restoreCandidateLog] uses it at the win.
 
+// mayShowCandidacy reports whether a line of s belongs to an election. Few do, and the others save the call of [Machine.noteCandidacy].
+func mayShowCandidacy(s *server, a *Action) bool {
+	isAboutVote := a.Message.Type == RequestVoteRequest || a.Message.Type == RequestVoteResponse
+	return isAboutVote || a.Kind == Timeout || s.role.shown == Candidate
+}
+
 // noteCandidacy remembers the log with which a server campaigns, if the line shows it. s is the server that wrote the line.
 func (m *Machine) noteCandidacy(s *server, a *Action) {
 	msg := &a.Message

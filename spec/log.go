@@ -169,10 +169,14 @@ func (ls *Logs) stopAppending() { ls.allowAppendsIn(0) }
 
 // allowAppendsIn lets the log grow without a line, by entries that its server appends as leader of a term. That term may be [Any].
 func (ls *Logs) allowAppendsIn(term uint64) {
-	if l, one := ls.one(); one {
-		l.Led = term
-		return
+	if ls.n == 1 { // the usual case, which is inlined
+		ls.of[0].Led = term
+	} else {
+		ls.allowAppendsToEach(term)
 	}
+}
+
+func (ls *Logs) allowAppendsToEach(term uint64) {
 	all := ls.all()
 	ls.n = 0
 	for _, l := range all {

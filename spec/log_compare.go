@@ -9,7 +9,9 @@ package spec
 // claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
 	term := c.lastTerm()
-	m.admitLastEntry(s, c, term)
+	if term >= s.term.Lo.N { // any server may have entries of earlier terms
+		m.admitLastEntry(s, c, term)
+	}
 	if m.showsDeposedLeader(s) {
 		m.keepOwnLog(s)
 	}
@@ -31,10 +33,9 @@ func (m *Machine) claimLog(s *server, c *State) {
 }
 
 // admitLastEntry checks that the last entry of s is not from a future term. Nor can a candidate have one from its own term,
-// because only the winner writes those.
+// because only the winner writes those. term is that of the entry, and not below the lowest term that s may have.
 func (m *Machine) admitLastEntry(s *server, c *State, term uint64) {
 	switch {
-	case term < s.term.Lo.N: // any server may have entries of earlier terms
 	case term > s.term.Hi.N:
 		m.admitEntry(s, &Entry{Index: c.LastIndex, Term: term}, 0)
 	case s.role.possible == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
