@@ -1,6 +1,9 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"os"
+)
 
 const (
 	tolerance = 1.5
@@ -13,6 +16,8 @@ type guard struct {
 	rounds  int
 	control control
 	failed  bool
+
+	today, released measurer
 }
 
 func (g *guard) workload(w workload, p *prepared) {
@@ -28,19 +33,29 @@ func (g *guard) workload(w workload, p *prepared) {
 }
 
 func (g *guard) recording(r *recording) {
-	if _, has := g.control.perLine(r.name); !has {
+	// This first measurement does not count: one of the two may still be writing its inputs.
+	if _, was := sideBySide(r.name, g.today, g.released); was == 0 {
 		fmt.Printf("%s: not compared, because %s does not measure this input\n", r.name, g.control.commit)
 		return
 	}
 	g.compare(r.name, func() float64 {
 		var ratios []float64
-		for range g.rounds { // both are ratios to gjson, but those too vary by a tenth between runs
-			was, _ := g.control.perLine(r.name)
-			_, now := r.measure()
+		for range g.rounds {
+			now, was := sideBySide(r.name, g.today, g.released)
 			ratios = append(ratios, now/was)
 		}
 		return median(ratios)
 	})
+}
+
+// startMeasurers prepares the guard for the recordings. Call it after the large logs, which the measurers would disturb.
+func (g *guard) startMeasurers(dir string) (stop func()) {
+	g.today = startMeasurer(must(os.Executable()), ".", dir)
+	g.released = startMeasurer(g.control.benchmark(), g.control.source, dir)
+	return func() {
+		g.today.stop()
+		g.released.stop()
+	}
 }
 
 // compare fails the guard if a row is slower by half in every attempt. measure returns the ratio of this build's time to the control's.

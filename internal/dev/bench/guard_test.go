@@ -1,7 +1,10 @@
 package main
 
 import (
+	"bufio"
+	"io"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,11 +30,22 @@ func TestGuardFailsOnlyIfEveryAttemptIsSlow(t *testing.T) {
 	require.False(t, passes(2, 1.6, 1.6))
 }
 
-func TestLastColumn(t *testing.T) {
-	const table = "| adapter | ns per line | × gjson |\n| ccf (sample) | 900 | 7.5 |\n"
-	figure, has := lastColumn(table, "ccf (sample)")
-	require.True(t, has)
-	require.Equal(t, 7.5, figure)
-	_, has = lastColumn(table, "ccf")
-	require.False(t, has)
+func TestMeasurersAnswerEachRequest(t *testing.T) {
+	fake := func(answers string) (measurer, *os.File) {
+		asked, requests, err := os.Pipe()
+		require.NoError(t, err)
+		t.Cleanup(func() { asked.Close() })
+		return measurer{requests: requests, answers: bufio.NewReader(strings.NewReader(answers))}, asked
+	}
+	today, asked := fake("812.25\n790\n")
+	released, _ := fake("800.5\n0\n")
+	defer released.requests.Close()
+
+	now, was := sideBySide("native", today, released)
+	require.Equal(t, []float64{812.25, 800.5}, []float64{now, was})
+	now, was = sideBySide("ccf (sample)", today, released)
+	require.Equal(t, []float64{790, 0}, []float64{now, was})
+
+	require.NoError(t, today.requests.Close())
+	require.Equal(t, "native\nccf (sample)\n", string(must(io.ReadAll(asked))))
 }

@@ -70,6 +70,9 @@ func run(g *guard, watched int, rows *regexp.Regexp) (ok bool) {
 			}
 		}
 	}
+	if g != nil {
+		defer g.startMeasurers(dir)()
+	}
 	for _, r := range recordings(dir) {
 		if rows.MatchString(r.name) {
 			to.recording(r)
@@ -85,7 +88,7 @@ type sink interface {
 	end() (ok bool)
 }
 
-// tables makes the tables of the page. The guard of the next release reads the last column of the recordings.
+// tables makes the tables of the page.
 type tables struct{ workloads, routes, recordings table.Writer }
 
 func newTables() tables {
