@@ -144,6 +144,9 @@ var Steps = []freeze.Step{
 	nested("internal/ownlog/plain.contents", "hashing", "adapters/internal/entry.Hashing", "byText", "ofEmpty", "keepsEmpty"),
 	freeze.Rename("internal/ownlog/recording.group", "copies", "first"),
 	nested("internal/ownlog/recording.group", "copies", "adapters/internal/entry.Copies", "first", "hasUnknownContents"),
+
+	// A state with an action may be an event.
+	{Type: "internal/ownlog/recording.Reader", Do: keepStates},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
