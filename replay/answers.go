@@ -81,7 +81,8 @@ func (l *lines) lacksSend(m *spec.Message) bool {
 	senderShown := hasOwnLines && !sender.mayLackSends
 	termsAreKnown := m.Has&spec.MsgTerm != 0 && !book.unsure
 	canCompare := termsAreKnown && sendsShown && senderShown
-	if !m.Success || !canCompare || book.has(key, m) {
+	claimsNothing := impliesMessages(l.group) && m.Has&spec.MsgMatch != 0 && m.Match == 0 // its sender's line may count as a refusal
+	if !m.Success || claimsNothing || !canCompare || book.has(key, m) {
 		return false
 	}
 	hidesHeartbeats := l.group.Implied&spec.ImpliedCommits != 0 || l.mayBeIdleAnswer(m)

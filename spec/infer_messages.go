@@ -36,7 +36,6 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if term == s.led.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
 		s.role.allowOnly(only(Follower) | only(PreCandidate))
 	}
-	m.followReader()
 	m.dropImpliedAnswers()
 	m.implyVoteRequest(s, a, term)
 	leads := s.role.shown == Leader && term == s.term.Lo.N
@@ -241,14 +240,21 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	}
 	s.received.followAnswers(a)
 	m.implyVote(s, term)
-	showsStoredLog := s.stored.Has&HasLastIndex != 0                                                             // then only that counts; see [Machine.acknowledgeDisk]
-	awaitsLog := a.Kind == Receive && !a.shows(HasLastIndex) && conventions.LogsFollowWrites(&m.Group.Recording) // the rest of its line has the result
-	if m.missing.implies(ImpliedAcks) && !showsStoredLog && !awaitsLog {
+	if m.amongEvents.since != 0 {
+		m.keepAnswers(s, a)
+	}
+	showsStoredLog := s.stored.Has&HasLastIndex != 0 // then only that counts; see [Machine.acknowledgeDisk]
+	if m.missing.implies(ImpliedAcks) && !showsStoredLog && !m.awaitsLog(a) {
 		if a.After.Has&HasTerm == 0 && a.Kind == Observe { // s may already follow the last known leader
 			m.implyAck(s, a, m.leaderTerm)
 		}
 		m.implyAck(s, a, term)
 	}
+}
+
+// awaitsLog reports whether a step is a receipt whose result the rest of its line has.
+func (m *Machine) awaitsLog(a *Action) bool {
+	return a.Kind == Receive && !a.shows(HasLastIndex) && conventions.LogsFollowWrites(&m.Group.Recording)
 }
 
 // noteRoleInTerm remembers that s has stepped down in its term, or that it campaigns, and with which log.
@@ -257,7 +263,7 @@ func (m *Machine) noteRoleInTerm(s *server, a *Action) {
 	if a.After.Role == Follower && a.After.Has&HasTerm != 0 && m.leaderOf(term) == s.id {
 		s.led.resign(term)
 	}
-	if m.Group.OfStates && (s.role.shown >= Candidate || s.vote.is(s.id)) {
+	if (m.Group.OfStates || m.amongEvents.since != 0) && (s.role.shown >= Candidate || s.vote.is(s.id)) {
 		s.campaigns.terms.add(term)
 	}
 	// A vote may be logged without its request. Remember the log with which s campaigns, to compare such a vote with it.
@@ -354,11 +360,13 @@ func (m *Machine) exactLog(s *server) (*Log, bool) {
 
 // implyAck tells the leader of a term how much of its log s may hold.
 func (m *Machine) implyAck(s *server, a *Action, term uint64) {
-	leader := m.leaderOf(term)
-	if leader == Nil || leader == s.id {
-		return
+	if leader := m.leaderOf(term); leader != Nil && leader != s.id {
+		m.handleAppendEntriesResponse(m.server(leader), s.id, term, m.mostHeld(s, a, term))
 	}
-	var held uint64
+}
+
+// mostHeld returns that index, after the step a.
+func (m *Machine) mostHeld(s *server, a *Action, term uint64) (held uint64) {
 	if s.logs.any && (a.Kind == Receive || a.neededIndex() != 0) { // its log is unknown, so go by the line alone
 		held = cmp.Or(a.neededIndex(), Any)
 	}
@@ -375,5 +383,5 @@ func (m *Machine) implyAck(s *server, a *Action, term uint64) {
 			held = max(held, l.End)
 		}
 	}
-	m.handleAppendEntriesResponse(m.server(leader), s.id, term, held)
+	return held
 }

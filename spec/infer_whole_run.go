@@ -19,6 +19,7 @@ func (m *Machine) hasSeenLeader() bool { return m.leader != Nil }
 // applyDeclarations applies what the author of a trace has declared, before the step of s is replayed.
 func (m *Machine) applyDeclarations(s *server, a *Action) {
 	g := m.Group
+	m.followReader()
 	// First, the state in which s starts.
 	mayLackLines := m.missing.anyLine || m.missing.lostLines || a.Flags&OwnLinesLost != 0
 	switch {

@@ -2,37 +2,79 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
-// Events with whole states are read as states once their voters change. This file brings the machine from one kind of line to the other.
+// Events that have whole states with "config" are read as states once their voters change. The machine has counted only the answers whose
+// arrival had a line, and from then on none has. So until then it keeps, aside, what it would have concluded from states.
 
-// followReader runs before the messages of a line are implied.
+// amongEvents is what the machine keeps for that.
+type amongEvents struct {
+	since uint64           // the lowest term that has had only such events; 0 if the last line was none
+	given map[pair]promise // what each server may have told another, in the last term in which it has
+}
+
+type pair struct{ from, to ID }
+
+type promise struct {
+	term, held uint64
+	isVote     bool
+}
+
+// followReader runs before anything is concluded from a line.
 func (m *Machine) followReader() {
-	if m.readsEvents && m.Group.OfStates {
+	e := &m.amongEvents
+	switch mayTurn := conventions.MayTurnToStates(&m.Group.Recording); {
+	case mayTurn && !m.Group.OfStates && e.since == 0:
+		*e = amongEvents{since: m.highestTerm + 1}
+	case m.Group.OfStates && e.since != 0:
 		m.beginStatesAfterEvents()
+		*e = amongEvents{}
 	}
-	m.readsEvents = !m.Group.OfStates && conventions.HasWholeStates(&m.Group.Recording)
 }
 
-// beginStatesAfterEvents delivers the answers that may still be on their way, since their arrivals will have no lines.
+// keepAnswers notes the vote and the acknowledgement that s may give after the step a.
+func (m *Machine) keepAnswers(s *server, a *Action) {
+	term := s.term.Lo.N
+	if candidate, isKnown := s.vote.one(); isKnown && candidate != Nil {
+		m.amongEvents.add(pair{s.id, candidate}, promise{term: term, isVote: true})
+	}
+	if leader := m.leaderOf(term); leader != Nil && leader != s.id && !m.awaitsLog(a) {
+		m.amongEvents.add(pair{s.id, leader}, promise{term: term, held: m.mostHeld(s, a, term)})
+	}
+}
+
+func (e *amongEvents) add(between pair, p promise) {
+	if e.given == nil {
+		e.given = make(map[pair]promise)
+	}
+	if was := e.given[between]; was.term == p.term {
+		p.held, p.isVote = max(p.held, was.held), p.isVote || was.isVote
+	}
+	e.given[between] = p
+}
+
+// ofEventLines are the conventions that say which messages and steps have events. Among states, none has.
+var ofEventLines = []conventions.Convention{
+	conventions.Acks, conventions.Receipts, conventions.VoteReceipts, conventions.AckReceipts, conventions.Requests, conventions.CommitRequests,
+	conventions.EveryMessage, conventions.Writes, conventions.EachEntry, conventions.HiddenNoOp, conventions.Applies,
+}
+
+// beginStatesAfterEvents delivers those answers, and relies on the list of campaigns.
 func (m *Machine) beginStatesAfterEvents() {
-	for _, s := range m.servers {
-		if s == nil {
+	m.Group.Adopt(conventions.Forgetting(m.Group.Conventions, ofEventLines...))
+	m.decideMissing()
+	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so
+	for between, p := range m.amongEvents.given {
+		asker := m.server(between.to)
+		if p.term != asker.term.Lo.N { // it has left that term
 			continue
 		}
-		s.campaigns.terms.beginListAfter(m.highestTerm)
-		m.implyVote(s, s.term.Lo.N)
-		m.implyAck(s, new(Action), s.term.Lo.N)
-		m.implyFormerAnswers(s)
+		if p.isVote {
+			m.handleRequestVoteResponse(asker, between.from, p.term)
+		}
+		m.handleAppendEntriesResponse(asker, between.from, p.term, p.held)
 	}
-}
-
-// implyFormerAnswers lets s have given any answer in the terms that it has left.
-func (m *Machine) implyFormerAnswers(s *server) {
-	for _, asker := range m.servers {
-		if asker == nil || asker.term.Lo.N >= s.term.Lo.N {
-			continue
+	for _, s := range m.servers {
+		if s != nil {
+			s.campaigns.terms.beginListAt(m.amongEvents.since)
 		}
-		term := asker.term.Lo.N
-		m.handleRequestVoteResponse(asker, s.id, term)
-		m.handleAppendEntriesResponse(asker, s.id, term, m.entriesOfTerm(term).End)
 	}
 }

@@ -13,15 +13,13 @@ const maxShownTerms = 32
 type campaignTerms struct {
 	terms   []uint64
 	since   uint64 // earlier terms may have been dropped from the list
-	isKnown bool   // the list is complete from that term on, because the lines since have been states
+	isKnown bool   // the list is complete from that term on, because the lines since have had whole states
 }
 
 func (c *campaignTerms) beginList() { c.isKnown = true }
 
-// beginListAfter begins the list anew, for the terms above one.
-func (c *campaignTerms) beginListAfter(term uint64) {
-	*c = campaignTerms{since: term + 1, isKnown: true}
-}
+// beginListAt is for a list that lacks the terms below one.
+func (c *campaignTerms) beginListAt(term uint64) { c.since, c.isKnown = max(c.since, term), true }
 
 func (c *campaignTerms) add(term uint64) {
 	if slices.Contains(c.terms, term) {

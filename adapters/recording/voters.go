@@ -3,7 +3,6 @@ package recording
 import (
 	"strings"
 
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
@@ -13,7 +12,8 @@ import (
 // followVoters gives the states to their own reader, for good, if one has other voters or an entry that sets them, or if the check asks for that.
 func (r *reader) followVoters(l *line) {
 	isAskedFor := l.shape == ofState && hidden.AreStatesOnly(r.in.Groups)
-	if !l.has(keyConfig) && !isAskedFor || r.keepsStates || !r.hasHeader() {
+	mayTurn := l.has(keyConfig) && r.hasSharedKeys // otherwise the events so far have not prepared the machine
+	if !mayTurn && !isAskedFor || r.keepsStates || !r.hasHeader() {
 		return
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
@@ -21,18 +21,9 @@ func (r *reader) followVoters(l *line) {
 		return
 	}
 	r.keepsStates, r.areEvents[ofState], r.opening = true, false, opening{}
-	for _, g := range r.in.Groups.List { // the choice of the reader holds for all groups
-		g.Adopt(conventions.Forgetting(g.Conventions, ofEventLines...))
-	}
 	if r.heads != nil && r.scouted == nil { // a scout is ahead of the other files
 		r.heads.NeedStates = true
 	}
-}
-
-// ofEventLines are the conventions that say which messages and steps have events. Among states, none has.
-var ofEventLines = []conventions.Convention{
-	conventions.Acks, conventions.Receipts, conventions.VoteReceipts, conventions.AckReceipts, conventions.Requests, conventions.CommitRequests,
-	conventions.EveryMessage, conventions.Writes, conventions.EachEntry, conventions.HiddenNoOp, conventions.Applies,
 }
 
 // hasOtherVoters reports whether a configuration is not the declared one, or is unreadable. The settings of an application are none.

@@ -50,10 +50,13 @@ func Refute(r *Recording, about, refutation string) {
 	}
 	refuted := r.excuses[i]
 	refuted.Refutation = refutation
-	r.refuted = append(r.refuted, refuted)
+	r.refuted, r.hasRefuted = append(r.refuted, refuted), true
 	r.excuses = slices.DeleteFunc(r.excuses, func(e Excuse) bool { return e.Line == refuted.Line }) // a line may need several
 	r.doubts = slices.DeleteFunc(r.doubts, func(d Doubt) bool { return d.Line == refuted.Line })
 }
+
+// HasRefuted reports whether a line has disproved some habit.
+func HasRefuted(r *Recording) bool { return r.hasRefuted }
 
 // TakeRefuted returns the excuses that were refuted since its last call.
 func TakeRefuted(r *Recording) (refuted []Excuse) {

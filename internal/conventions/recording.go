@@ -22,8 +22,9 @@ type Recording struct {
 	doubts        []Doubt  // those that are open
 	excuses       []Excuse // those that no line has refuted
 	refuted       []Excuse `state:"-"` // by the current line
+	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 	isTied     bool   `state:"-"`
@@ -74,6 +75,12 @@ func MemoryOfReader(r *Recording) *any { return &r.reader }
 
 // NoteWholeState notes an event that has the whole state of its server, as a recording would.
 func NoteWholeState(r *Recording) { r.hasWholeStates = true }
+
+// NoteMayTurnToStates notes that the reader of states may take over from that of events, since these have the keys of a recording.
+func NoteMayTurnToStates(r *Recording) { r.mayTurnToStates = true }
+
+// MayTurnToStates reports whether [NoteMayTurnToStates] was called.
+func MayTurnToStates(r *Recording) bool { return r.mayTurnToStates }
 
 // NoteActionName notes a state beside the name of an action, under the keys of an event.
 func NoteActionName(r *Recording) { r.namesActions = true }

@@ -101,7 +101,8 @@ func (d *decoder) awaitElection(missing missingElection, step conventions.Excuse
 func (d *decoder) followMissingElection(was uint64) {
 	s, term := d.s, d.c.missing.term
 	isOfProcess := d.l.event.Step.Topic() == names.OfProcess
-	if isOfProcess && s.term > was && !s.isMereVoter() { // the crash may have taken the line of its Timeout
+	startsInTermOne := s.term == 1 && s.vote == spec.Nil && !s.wasInTerm0
+	if isOfProcess && s.term > was && !s.isMereVoter() && !startsInTermOne { // the crash may have taken the line of its Timeout
 		s.elections.add(s.term)
 	}
 	mayBeWithinTimeout := d.l.recordedTerm() == term && !d.followsOthersIn(s, term) || s.hasAnnounced(term)
