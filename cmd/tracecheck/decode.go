@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
@@ -65,7 +67,13 @@ const alarmIsNoStep = "the log has an alarm on this line, which is no step; chec
 // encodeDoubt writes what keeps plain JSON from a pass although none of its lines does, such as a second reading as a whole run.
 func encodeDoubt(e *native.Encoder, r *check.Result) error {
 	groups, doubt := r.Report.Groups.List, r.Report.Summary.Doubt.Why
-	if doubt == "" || len(r.Report.Findings) > 0 || len(groups) == 0 || !groups[0].Plain {
+	if len(r.Report.Findings) > 0 {
+		doubt = ""
+	}
+	if slices.ContainsFunc(groups, func(g *spec.Group) bool { return conventions.HasRefuted(&g.Recording) }) {
+		doubt = "a finding rests on how the program logs, which these lines no longer show; check the log itself to see it"
+	}
+	if doubt == "" || len(groups) == 0 || !groups[0].Plain {
 		return nil
 	}
 	e.Questions = []adapters.Mistake{{Rule: adapters.UnknownValue, About: "the whole trace", Text: doubt}}

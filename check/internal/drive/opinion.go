@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // A trace of Kafka's controllers can get a second opinion: besides the reference machine in Go, the TLA+ module KRaft.tla checks it.
@@ -52,4 +53,18 @@ func budgetOfCore(size int64, o *Options) uint64 {
 		return 500
 	}
 	return 20_000 // about half a second
+}
+
+// OpinionOfCore reads a trace as far as Core.tla judges it without being asked, and returns what that says; nil if it says nothing.
+func OpinionOfCore(ctx context.Context, t *Trace, o Options) *replay.Module {
+	defer borrowModuleCache(&o)()
+	o.Once, o.SecondOpinion = false, budgetOfCore(t.Size(), &o)
+	d, steps := NewDriver(t, o), uint64(0)
+	d.Acts = func(*spec.Action, *spec.Group, int64) { steps++ }
+	d.Stop = func() bool { return ctx.Err() != nil || steps > 2*o.SecondOpinion } // by then the module has said why it stops
+	Unreported(d)
+	if o.SecondOpinion == 0 || d.Run() != nil {
+		return nil
+	}
+	return d.Report.Summary.SecondOpinion
 }
