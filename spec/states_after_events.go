@@ -2,7 +2,7 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
-// Events that have whole states with "config" are read as states once their voters change. The machine has counted only the answers whose
+// Events that have whole states are read as states once their "config" changes. The machine has counted only the answers whose
 // arrival had a line, and from then on none has. So until then it keeps, aside, what it would have concluded from states.
 
 // amongEvents is what the machine keeps for that.
@@ -21,7 +21,7 @@ type promise struct {
 // followReader runs before anything is concluded from a line.
 func (m *Machine) followReader() {
 	e := &m.amongEvents
-	switch mayTurn := conventions.MayTurnToStates(&m.Group.Recording); {
+	switch mayTurn := conventions.HasWholeStates(&m.Group.Recording) || conventions.MayTurnToStates(&m.Group.Recording); {
 	case mayTurn && !m.Group.OfStates && e.since == 0:
 		*e = amongEvents{since: m.highestTerm + 1}
 	case m.Group.OfStates && e.since != 0:
@@ -61,6 +61,9 @@ var ofEventLines = []conventions.Convention{
 func (m *Machine) beginStatesAfterEvents() {
 	m.Group.Adopt(conventions.Forgetting(m.Group.Conventions, ofEventLines...))
 	m.decideMissing()
+	if !conventions.MayTurnToStates(&m.Group.Recording) { // "config" has come late, so the hashes so far have the form of events
+		m.contents = Contents{}
+	}
 	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so
 	for between, p := range m.amongEvents.given {
 		asker := m.server(between.to)

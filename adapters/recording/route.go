@@ -157,5 +157,6 @@ func isFlatEvent(text []byte) bool {
 // isOnlyEvent reports whether a line has the name of an action, and cannot go to the reader of states.
 func (r *reader) isOnlyEvent(rec *ingest.Record) bool {
 	namesAction, hasState := r.events.NamesAction(rec)
-	return namesAction && (r.areEvents[ofState] && !r.hasSharedKeys || !r.seen[ofState] && !hasState)
+	staysEvent := r.areEvents[ofState] && !bytes.Contains(rec.Data, []byte(`"config"`)) // see voters.go
+	return namesAction && (staysEvent || !r.seen[ofState] && !hasState)
 }

@@ -12,8 +12,7 @@ import (
 // followVoters gives the states to their own reader, for good, if one has other voters or an entry that sets them, or if the check asks for that.
 func (r *reader) followVoters(l *line) {
 	isAskedFor := l.shape == ofState && hidden.AreStatesOnly(r.in.Groups)
-	mayTurn := l.has(keyConfig) && r.hasSharedKeys // otherwise the events so far have not prepared the machine
-	if !mayTurn && !isAskedFor || r.keepsStates || !r.hasHeader() {
+	if !l.has(keyConfig) && !isAskedFor || r.keepsStates || !r.hasHeader() {
 		return
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)

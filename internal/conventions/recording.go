@@ -76,7 +76,7 @@ func MemoryOfReader(r *Recording) *any { return &r.reader }
 // NoteWholeState notes an event that has the whole state of its server, as a recording would.
 func NoteWholeState(r *Recording) { r.hasWholeStates = true }
 
-// NoteMayTurnToStates notes that the reader of states may take over from that of events, since these have the keys of a recording.
+// NoteMayTurnToStates notes that events have the keys of a recording, so their entries get the hashes that they would have in states.
 func NoteMayTurnToStates(r *Recording) { r.mayTurnToStates = true }
 
 // MayTurnToStates reports whether [NoteMayTurnToStates] was called.

@@ -128,19 +128,6 @@ func (d *decoder) addLoad(c spec.State, index uint64) {
 	d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
 }
 
-// loadBeforeApply adds that a server has loaded the snapshot which it has shown or received, if it applies an index beyond that.
-func (d *decoder) loadBeforeApply(index uint64) {
-	s := d.s
-	end := max(d.position(names.SnapshotIndex), s.writes.offeredEnd)
-	if end == spec.Any && index > s.lastApply+1 {
-		end, s.writes.offeredEnd = index-1, 0
-	}
-	if s.lastApply < end && end < index && d.isAction() {
-		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: end}
-		s.lastApply = end
-	}
-}
-
 // testEarlierSnapshots doubts those that cover the first applied command. The machine could not know then that such commands have lines.
 func (d *decoder) testEarlierSnapshots(index uint64) {
 	if !d.c.Conventions.Denies(conventions.Applies) || !d.l.hasCommand() || !d.knowsOrder() {
@@ -159,12 +146,8 @@ func (d *decoder) passesSnapshot() {
 	d.compacts()
 	d.allowLoading()
 	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
-	if l.event.Receives && !l.event.Response {
-		end := spec.Any
-		if k := l.first(names.SnapshotIndex, names.Index); k != names.NoKey {
-			end = d.position(k)
-		}
-		d.s.writes.offeredEnd = max(d.s.writes.offeredEnd, end)
+	if l.event.Receives && !l.event.Response && l.result != spec.Fails {
+		d.noteOfferedSnapshot()
 	}
 	c := d.state()
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)

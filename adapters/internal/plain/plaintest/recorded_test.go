@@ -20,6 +20,7 @@ func TestRealWholeStates(t *testing.T) {
 		"answered-snapshot":     "conforms",
 		"stale-heartbeat":       "conforms",
 		"changing-voters":       "conforms",
+		"restart-from-snapshot": "conforms",
 		"forged-answer":         "violation at 99",
 		"forged-after-snapshot": "violation at 65",
 	} {
@@ -30,6 +31,25 @@ func TestRealWholeStates(t *testing.T) {
 		got, detail := outcome(checkRun(t, writeLogs(t, map[string]string{"all": strings.Join(lines, "")}), check.Options{}))
 		assert.Equal(t, want, got, "%s: %s", name, detail)
 	}
+}
+
+// TestLateConfig: the states have "config" only once the voters change, long after they have turned out to be events. A command of several
+// keys has had another hash until then.
+func TestLateConfig(t *testing.T) {
+	const put, change = `{"term":1,"key":"x","value":1}`, `,{"term":1,"config":{"voters":["n1","n2"]}}`
+	line := func(action, server, role string, commit int, log, rest string) string {
+		return actionLine(action, server, 1, fmt.Sprintf(`,"role":%q,"votedFor":"n1","commitIndex":%d,"log":[%s]%s`, role, commit, log, rest))
+	}
+	const request, config = `,"from":"n1","messageTerm":1`, `,"config":{"voters":["n1","n2"]}`
+	text := wholeHeader + line("Timeout", "n1", "Candidate", 0, "", "") + line("HandleRequestVoteRequest", "n2", "Follower", 0, "", request+`,"voteGranted":true`) +
+		line("BecomeLeader", "n1", "Leader", 0, "", "") + line("ClientRequest", "n1", "Leader", 0, put, `,"index":1`) +
+		strings.Repeat(line("HandleAppendEntriesRequest", "n2", "Follower", 0, put, request), 200) +
+		line("AdvanceCommitIndex", "n1", "Leader", 1, put, "") + line("ClientRequest", "n1", "Leader", 1, put+change, config)
+	copied, commits := line("HandleAppendEntriesRequest", "n2", "Follower", 1, put+change, config), line("AdvanceCommitIndex", "n1", "Leader", 2, put+change, config)
+	got, detail := outcome(judge(t, text+copied+commits, check.Options{}))
+	assert.Equal(t, "conforms", got, detail)
+	got, detail = outcome(judge(t, text+commits, check.Options{}))
+	assert.Equal(t, "violation at 208", got, detail)
 }
 
 // TestRecordingWithOneClock: files whose headers promise one clock are one file, also if their states note messages. A vote must precede its win,
