@@ -61,7 +61,7 @@ var ofEventLines = []conventions.Convention{
 func (m *Machine) beginStatesAfterEvents() {
 	m.Group.Adopt(conventions.Forgetting(m.Group.Conventions, ofEventLines...))
 	m.decideMissing()
-	if !conventions.MayTurnToStates(&m.Group.Recording) { // "config" has come late, so the hashes so far have the form of events
+	if conventions.HasOwnHashes(&m.Group.Recording) { // "config" has come too late to prevent that
 		m.contents = Contents{}
 	}
 	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so

@@ -3,6 +3,8 @@ package recording
 import (
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/internal/hidden"
 )
 
@@ -16,13 +18,18 @@ func (r *reader) followVoters(l *line) {
 		return
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
-	if !isAskedFor && !r.hasOtherVoters(g, l.text(keyConfig)) && !strings.Contains(l.text(keyLog), `"config"`) {
+	if !isAskedFor && !r.hasOtherVoters(g, l.text(keyConfig)) && !hasConfigEntry(l.text(keyLog)) {
 		return
 	}
 	r.keepsStates, r.areEvents[ofState], r.opening = true, false, opening{}
 	if r.heads != nil && r.scouted == nil { // a scout is ahead of the other files
 		r.heads.NeedStates = true
 	}
+}
+
+// hasConfigEntry reports whether an entry of a log has the key "config". The search for that word is much faster than parsing.
+func hasConfigEntry(log string) bool {
+	return strings.Contains(log, `"config"`) && len(gjson.Get(log, "#.config").Array()) > 0
 }
 
 // hasOtherVoters reports whether a configuration is not the declared one, or is unreadable. The settings of an application are none.

@@ -24,7 +24,7 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates, hasOwnHashes bool
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 	isTied     bool   `state:"-"`
@@ -76,11 +76,17 @@ func MemoryOfReader(r *Recording) *any { return &r.reader }
 // NoteWholeState notes an event that has the whole state of its server, as a recording would.
 func NoteWholeState(r *Recording) { r.hasWholeStates = true }
 
-// NoteMayTurnToStates notes that events have the keys of a recording, so their entries get the hashes that they would have in states.
+// NoteMayTurnToStates notes that states may follow the events, although no line shows that those have had whole ones.
 func NoteMayTurnToStates(r *Recording) { r.mayTurnToStates = true }
 
 // MayTurnToStates reports whether [NoteMayTurnToStates] was called.
 func MayTurnToStates(r *Recording) bool { return r.mayTurnToStates }
+
+// NoteOwnHash notes that an event has given an entry another hash than a state would.
+func NoteOwnHash(r *Recording) { r.hasOwnHashes = true }
+
+// HasOwnHashes reports whether [NoteOwnHash] was called.
+func HasOwnHashes(r *Recording) bool { return r.hasOwnHashes }
 
 // NoteActionName notes a state beside the name of an action, under the keys of an event.
 func NoteActionName(r *Recording) { r.namesActions = true }

@@ -1,23 +1,37 @@
 package plain
 
 import (
-	"cmp"
-
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // Without a line, a server may load a snapshot that it has received, or that it has had at a restart. Only its next Apply then shows that.
 
-// noteOfferedSnapshot takes the arrival of a snapshot. If the line lacks its end, that is at most the end of the sender's last one.
+// loadable has the indexes to which the state machine of a server may jump.
+type loadable struct {
+	ends     []uint64 // the latest, oldest first
+	isVague  bool     // it has received a snapshot whose line lacks the end, so that may be any which a server has taken
+	mayBeAny bool     // and no line has shown one of its sender
+
+	hidesStart bool // its last restart has not shown lastApplied, and its state machine may have been on disk
+}
+
+func (l *loadable) add(end uint64) {
+	const remembered = 8
+	l.ends = append(l.ends[max(len(l.ends)-remembered+1, 0):], end)
+}
+
+// noteOfferedSnapshot takes the arrival of a snapshot, unless its server must refuse that.
 func (d *decoder) noteOfferedSnapshot() {
-	w := &d.s.writes
-	if k := d.l.first(names.SnapshotIndex, names.Index); k != names.NoKey {
-		w.offeredEnd = max(w.offeredEnd, d.position(k))
-		return
+	l, s := d.l, d.s
+	isStale := l.has(names.MessageTerm) && d.messageTerm() < s.term
+	switch k := l.first(names.SnapshotIndex, names.Index); {
+	case l.result == spec.Fails, isStale:
+	case k != names.NoKey:
+		s.loadable.add(d.position(k))
+	default:
+		s.loadable.isVague, s.loadable.mayBeAny = true, d.named(names.From).lastSnapshot == 0
 	}
-	sender := d.named(names.From)
-	w.offeredUpTo = cmp.Or(max(sender.lastSnapshot, sender.recorded.snapshot.Index), spec.Any)
 }
 
 // loadBeforeApply adds that load, if the line applies entries up to an index, and the first of them lies beyond the snapshot.
@@ -30,12 +44,30 @@ func (d *decoder) loadBeforeApply(last uint64) {
 	if first <= s.lastApply+1 || !d.isAction() {
 		return
 	}
-	end := min(s.writes.offeredUpTo, first-1)
-	if s.writes.offeredEnd < first {
-		end = max(end, s.writes.offeredEnd)
-	}
-	if end > s.lastApply {
+	end := d.lastLoadable(first - 1)
+	mayHaveKeptMore := s.lastApply == 0 && s.loadable.hidesStart && end < first-1
+	if end > s.lastApply && !mayHaveKeptMore {
 		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: end}
-		s.lastApply, s.writes.offeredUpTo = end, 0
+		s.lastApply, s.loadable.isVague, s.loadable.mayBeAny = end, false, false
 	}
+}
+
+// lastLoadable returns the highest of those indexes up to a limit, or 0.
+func (d *decoder) lastLoadable(limit uint64) (end uint64) {
+	const mostNoOps = 16 // between a snapshot and the next command
+	known := &d.s.loadable
+	if known.mayBeAny {
+		return limit
+	}
+	for below := range min(limit, mostNoOps) {
+		if _, isTaken := d.recall(subject{kind: snapshotAt, index: limit - below}); isTaken && known.isVague {
+			end = max(end, limit-below)
+		}
+	}
+	for _, offered := range known.ends {
+		if offered <= limit {
+			end = max(end, offered)
+		}
+	}
+	return end
 }

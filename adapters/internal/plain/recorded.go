@@ -170,6 +170,9 @@ func (d *decoder) followRecordedState() {
 	}
 	if l.has(names.Applied) && !restarts {
 		d.followApplied(was.applied)
+	} else if l.has(names.Applied) {
+		s.loadable.add(d.position(names.Applied))
+		s.loadable.hidesStart = false
 	}
 }
 
@@ -258,9 +261,9 @@ func (d *decoder) followSnapshot(was recordedState) {
 	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
 	d.s.recorded.snapshot = now
 	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
-	isForeign := now.Index > was.end && l.role != spec.Leader // it cannot have taken that one itself
-	if now != was.snapshot && (isForeign || isLoaded && l.result != spec.Fails) {
-		d.s.writes.offeredEnd = max(d.s.writes.offeredEnd, now.Index)
+	mayBeForeign := now.Index > d.s.lastSnapshot && l.role != spec.Leader // no line has taken it
+	if now != was.snapshot && mayBeForeign && !l.mayOfferSnapshot(l.paths[names.SnapshotIndex]) {
+		d.s.loadable.add(now.Index)
 	}
 	hasNoSender := was.leads && d.s.recorded.leads || l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed
 	if now != was.snapshot && (now.Index <= was.end || hasNoSender) && !isLoaded {

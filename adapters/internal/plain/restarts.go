@@ -190,5 +190,6 @@ func (s *server) restart(guesses []conventions.Guess) {
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
 	s.hasStopped, s.restartsNext, s.owesResign, s.inherited, s.lastApply = false, false, false, 0, 0
 	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
-	s.writes.offeredEnd = max(s.writes.offeredEnd, s.lastSnapshot, s.recorded.snapshot.Index) // its state machine may start from that
+	s.loadable.add(max(s.lastSnapshot, s.recorded.snapshot.Index))
+	s.loadable.hidesStart = true
 }

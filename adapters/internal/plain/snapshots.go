@@ -146,7 +146,7 @@ func (d *decoder) passesSnapshot() {
 	d.compacts()
 	d.allowLoading()
 	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
-	if l.event.Receives && !l.event.Response && l.result != spec.Fails {
+	if l.event.Receives && !l.event.Response {
 		d.noteOfferedSnapshot()
 	}
 	c := d.state()

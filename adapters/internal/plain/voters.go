@@ -22,14 +22,6 @@ func (d *decoder) reconfigures() {
 	}
 }
 
-// prepareForStates has commands hashed as the reader of states does, if that may take over.
-func (d *decoder) prepareForStates() {
-	if d.heads.MayTurnToStates {
-		d.contents.followsStates = true
-		conventions.NoteMayTurnToStates(&d.c.Recording)
-	}
-}
-
 // findConfig returns the path of the configuration that a server uses, or "".
 func findConfig(line gjson.Result) string {
 	for _, path := range [...]string{"config", "after.config"} {

@@ -20,8 +20,6 @@ type writes struct {
 	hasSnapshot bool   // one may have brought entries since
 
 	offered      uint64 // the highest index that its requests can have had, by the logs of their senders
-	offeredEnd   uint64 // the last entry of the highest snapshot that it may load; see loads.go
-	offeredUpTo  uint64 // where one may end whose line has not shown that; 0 if there is none
 	snapshotIn   uint64 // the last term in which a line has passed a snapshot
 	unansweredIn uint64 // the last term in which a line without an answer may have brought entries
 	arrivedIn    uint64 // the last term in which a leader has received its yes

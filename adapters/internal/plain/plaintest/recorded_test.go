@@ -50,6 +50,12 @@ func TestLateConfig(t *testing.T) {
 	assert.Equal(t, "conforms", got, detail)
 	got, detail = outcome(judge(t, text+commits, check.Options{}))
 	assert.Equal(t, "violation at 208", got, detail)
+
+	// A plain command keeps its hash, so a later copy is compared with it.
+	text = strings.ReplaceAll(text, put, `{"term":1,"command":"config"}`)
+	text = text[:strings.LastIndex(text, `{"action"`)] + line("ClientRequest", "n1", "Leader", 1, `{"index":2,`+change[2:], config)
+	got, detail = outcome(judge(t, text+line("HandleAppendEntriesRequest", "n3", "Follower", 0, `{"term":1,"command":"z"}`, config), check.Options{}))
+	assert.Equal(t, "violation at 208", got, detail)
 }
 
 // TestRecordingWithOneClock: files whose headers promise one clock are one file, also if their states note messages. A vote must precede its win,
