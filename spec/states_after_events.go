@@ -61,9 +61,7 @@ var ofEventLines = []conventions.Convention{
 func (m *Machine) beginStatesAfterEvents() {
 	m.Group.Adopt(conventions.Forgetting(m.Group.Conventions, ofEventLines...))
 	m.decideMissing()
-	if conventions.HasOwnHashes(&m.Group.Recording) { // "config" has come too late to prevent that
-		m.contents = Contents{}
-	}
+	m.rehashEntries()
 	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so
 	for between, p := range m.amongEvents.given {
 		asker := m.server(between.to)
@@ -78,6 +76,18 @@ func (m *Machine) beginStatesAfterEvents() {
 	for _, s := range m.servers {
 		if s != nil {
 			s.campaigns.terms.beginListAt(m.amongEvents.since)
+		}
+	}
+}
+
+// rehashEntries keeps the contents of only those entries whose hashes are known as a state has them.
+func (m *Machine) rehashEntries() {
+	ofEvents := m.contents
+	m.contents = Contents{}
+	for _, c := range conventions.HandedOver(&m.Group.Recording) {
+		t := Tip{c.Index, m.Lineage.Find(c.Term)}
+		if first := ofEvents.at(t); first != nil {
+			m.Remember(&m.contents, t, c.Hash, first.ref, first.by)
 		}
 	}
 }

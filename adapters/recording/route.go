@@ -43,7 +43,7 @@ func (r *reader) shapeOf(l *line) shape {
 func (r *reader) isEvent(l *line) bool {
 	saysMore := l.isAction && (l.hasEntry || r.opening.lacksEffect || r.areEvents[ofAction])
 	isExact := l.isStepOfSpec && r.opening.isWholeRun
-	if l.shape == ofState && r.hasSharedKeys && !r.opening.isWholeRun {
+	if l.shape == ofState && r.hasSharedKeys && !r.opening.isWholeRun { // elsewhere, the reader of events would check less
 		return false
 	}
 	isUndeclared := r.in.Groups.WholeRun && r.in.Headers.Lines == 0 // only a header says that a program's own names are mere labels

@@ -24,7 +24,9 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates, hasOwnHashes bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates bool
+
+	handedOver []Copy `state:"-"` // by the current line
 
 	openCommit uint64 `state:"-"` // a spec.Ref
 	isTied     bool   `state:"-"`
@@ -82,11 +84,14 @@ func NoteMayTurnToStates(r *Recording) { r.mayTurnToStates = true }
 // MayTurnToStates reports whether [NoteMayTurnToStates] was called.
 func MayTurnToStates(r *Recording) bool { return r.mayTurnToStates }
 
-// NoteOwnHash notes that an event has given an entry another hash than a state would.
-func NoteOwnHash(r *Recording) { r.hasOwnHashes = true }
+// Copy is an entry with the hash that it has in a state. An event may have given it another.
+type Copy struct{ Index, Term, Hash uint64 }
 
-// HasOwnHashes reports whether [NoteOwnHash] was called.
-func HasOwnHashes(r *Recording) bool { return r.hasOwnHashes }
+// HandOver takes the entries that the logs of events have shown, when the reader of states takes over.
+func HandOver(r *Recording, copies []Copy) { r.handedOver = copies }
+
+// HandedOver returns them.
+func HandedOver(r *Recording) []Copy { return r.handedOver }
 
 // NoteActionName notes a state beside the name of an action, under the keys of an event.
 func NoteActionName(r *Recording) { r.namesActions = true }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -68,6 +69,25 @@ const (
 	maxCopies = 1 << 10
 	maxText   = 512
 )
+
+// DropNoOps forgets the first copies that are no-ops.
+func (all *Copies) DropNoOps() {
+	for i := range all.first {
+		if all.first[i].contents.hash == HashOfNoOps {
+			all.first[i] = firstCopy{}
+		}
+	}
+}
+
+// Hashes returns those of the first copies that have a command.
+func (all *Copies) Hashes() (hashes []conventions.Copy) {
+	for _, known := range all.first {
+		if c := &known.contents; !c.IsBlank() && !c.isUncompared {
+			hashes = append(hashes, conventions.Copy{Index: known.index, Term: known.term, Hash: c.hash})
+		}
+	}
+	return hashes
+}
 
 // placeOfCopy returns where the first copy of an entry is kept. Another entry may be there.
 func (all *Copies) placeOfCopy(index uint64) *firstCopy {

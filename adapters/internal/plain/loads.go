@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"slices"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -18,6 +20,7 @@ type loadable struct {
 
 func (l *loadable) add(end uint64) {
 	const remembered = 8
+	l.ends = slices.DeleteFunc(l.ends, func(earlier uint64) bool { return earlier == end }) // a leader may send one again and again
 	l.ends = append(l.ends[max(len(l.ends)-remembered+1, 0):], end)
 }
 
@@ -48,7 +51,7 @@ func (d *decoder) loadBeforeApply(last uint64) {
 	mayHaveKeptMore := s.lastApply == 0 && s.loadable.hidesStart && end < first-1
 	if end > s.lastApply && !mayHaveKeptMore {
 		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: end}
-		s.lastApply, s.loadable.isVague, s.loadable.mayBeAny = end, false, false
+		s.lastApply, s.loadable.mayBeAny = end, false
 	}
 }
 

@@ -111,7 +111,6 @@ type Heads struct {
 	Lines [][][]byte `state:"-"` // of each file that has a whole state among them, until a reader of our own format has looked at them
 
 	StatesAreEvents bool       // in any file
-	MayTurnToStates bool       // they have "config" or "stateHash", so the reader of states may take over later
 	NeedStates      bool       // one has a value that events would lose
 	NestedSigns     uint8      // by which package recording decides the next field
 	NestedAreEvents spec.Truth // once all files so far have been seen

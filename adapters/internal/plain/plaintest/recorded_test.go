@@ -51,7 +51,7 @@ func TestLateConfig(t *testing.T) {
 	got, detail = outcome(judge(t, text+commits, check.Options{}))
 	assert.Equal(t, "violation at 208", got, detail)
 
-	// A plain command keeps its hash, so a later copy is compared with it.
+	// A later copy is compared with the first, although the leader no longer shows that.
 	text = strings.ReplaceAll(text, put, `{"term":1,"command":"config"}`)
 	text = text[:strings.LastIndex(text, `{"action"`)] + line("ClientRequest", "n1", "Leader", 1, `{"index":2,`+change[2:], config)
 	got, detail = outcome(judge(t, text+line("HandleAppendEntriesRequest", "n3", "Follower", 0, `{"term":1,"command":"z"}`, config), check.Options{}))
