@@ -8,6 +8,7 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 // amongEvents is what the machine keeps for that.
 type amongEvents struct {
 	since uint64           // the lowest term that has had only such events; 0 if the last line was none
+	first Mark             // the first of those events
 	given map[pair]promise // what each server may have told another, in the last term in which it has
 }
 
@@ -23,7 +24,7 @@ func (m *Machine) followReader() {
 	e := &m.amongEvents
 	switch mayTurn := conventions.HasWholeStates(&m.Group.Recording) || conventions.MayTurnToStates(&m.Group.Recording); {
 	case mayTurn && !m.Group.OfStates && e.since == 0:
-		*e = amongEvents{since: m.highestTerm + 1}
+		*e = amongEvents{since: m.highestTerm + 1, first: m.by}
 	case m.Group.OfStates && e.since != 0:
 		m.beginStatesAfterEvents()
 		*e = amongEvents{}
@@ -62,6 +63,9 @@ func (m *Machine) beginStatesAfterEvents() {
 	m.Group.Adopt(conventions.Forgetting(m.Group.Conventions, ofEventLines...))
 	m.decideMissing()
 	m.rehashEntries()
+	if m.firstConfig.config == 0 && m.Elections > 0 { // the first leader may have other voters by now
+		m.firstConfig = founding{config: m.Group.Voters, by: m.amongEvents.first}
+	}
 	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so
 	for between, p := range m.amongEvents.given {
 		asker := m.server(between.to)
@@ -80,14 +84,17 @@ func (m *Machine) beginStatesAfterEvents() {
 	}
 }
 
-// rehashEntries keeps the contents of only those entries whose hashes are known as a state has them.
+// rehashEntries gives the latest entries the hashes that a state would. Older ones are kept only if that changes none.
 func (m *Machine) rehashEntries() {
-	ofEvents := m.contents
-	m.contents = Contents{}
+	ofStates, differs := Contents{}, false
 	for _, c := range conventions.HandedOver(&m.Group.Recording) {
 		t := Tip{c.Index, m.Lineage.Find(c.Term)}
-		if first := ofEvents.at(t); first != nil {
-			m.Remember(&m.contents, t, c.Hash, first.ref, first.by)
+		if first := m.contents.at(t); first != nil {
+			m.Remember(&ofStates, t, c.Hash, first.ref, first.by)
+			differs = differs || first.hash != c.Hash
 		}
+	}
+	if differs || ofStates.slots == nil {
+		m.contents = ofStates
 	}
 }

@@ -38,3 +38,15 @@ func (r *reader) hasOtherVoters(g *group, config string) bool {
 	id := r.parseConfig(g, config)
 	return id != 0 && id != g.Voters || len(r.mistakes.List) > 0
 }
+
+// followNamedChange takes the name of an action beside a state, if that is a step in a change of the voters.
+func (r *stateReader) followNamedChange() {
+	switch now := &r.a.After; {
+	case r.isAction && r.hasOnlyLabel("ChangeConfiguration"):
+		r.g.noteVoterChange()
+	case r.g.hasConfigs && r.hasOnlyLabel("Apply"):
+		if next := r.s.log.at(now.AppliedIndex).Config; next != 0 && next != now.Config { // ApplyConfiguration has its own line
+			now.AppliedIndex, r.a.HasHash = now.AppliedIndex-1, false
+		}
+	}
+}

@@ -70,19 +70,19 @@ const (
 	maxText   = 512
 )
 
-// DropNoOps forgets the first copies that are no-ops.
-func (all *Copies) DropNoOps() {
-	for i := range all.first {
-		if all.first[i].contents.hash == HashOfNoOps {
-			all.first[i] = firstCopy{}
-		}
-	}
-}
+// NoteUnknownContents says that the machine has a hash which a later copy of the same entry may not have.
+func (all *Copies) NoteUnknownContents() { all.hasUnknownContents = true }
 
-// Hashes returns those of the first copies that have a command.
-func (all *Copies) Hashes() (hashes []conventions.Copy) {
-	for _, known := range all.first {
-		if c := &known.contents; !c.IsBlank() && !c.isUncompared {
+// HandOver prepares the first copies that events have shown for the reader of states, and returns the hashes that the machine may have.
+func (all *Copies) HandOver() (hashes []conventions.Copy) {
+	for i := range all.first {
+		known, c := &all.first[i], &all.first[i].contents
+		switch {
+		case c.hash == HashOfNoOps && c.keyOfCommand == 0: // it stands for a spelling that only events know, so the next copy is the first
+			known.term = 0
+		case c.IsBlank() && c.hash != HashOfNoOps: // events give the machine no empty command
+			c.isUncompared = true
+		case !c.isUncompared:
 			hashes = append(hashes, conventions.Copy{Index: known.index, Term: known.term, Hash: c.hash})
 		}
 	}
@@ -191,7 +191,9 @@ func (found *Comparison) compareCommands(first, c *Contents) bool {
 	case inPresence:
 		found.doubt(first, c, "the command is lost, unless only the recording leaves it out")
 	case inValue:
-		found.IsSure = isSure
+		if found.IsSure = isSure; first.isUncompared {
+			found.doubt(first, c, "the commands differ, unless the recording leaves one out")
+		}
 		found.First, found.Other = excerpts(first.command, c.command)
 		if first.command == c.command { // so a key or a value beside it differs
 			found.First, found.Other = excerpts(first.String(), c.String())

@@ -23,7 +23,9 @@ type listed struct {
 // noteListed takes the next entry e of a log, which has this text.
 func (d *decoder) noteListed(e spec.Entry, text string) {
 	c := d.contentsOf(text)
+	d.contents.hasOwnHashes = d.contents.hasOwnHashes || e.Kind == spec.Command && e.Hash != c.Hash()
 	if e.Kind == spec.NoOp && c.Hash() != entry.HashOfNoOps { // events know more spellings of it, such as "type":"noop"
+		d.c.copies.NoteUnknownContents()
 		c = d.lists.Contents(d.lists.PlanOf(`"noop"`), text)
 	}
 	d.parsed = append(d.parsed, listed{len(d.entries), c})

@@ -149,6 +149,9 @@ func (d *decoder) passesSnapshot() {
 	if l.event.Receives && !l.event.Response {
 		d.noteOfferedSnapshot()
 	}
+	if l.event.Receives && l.event.Response {
+		d.receiveAnswerToSnapshot()
+	}
 	c := d.state()
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	if isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term {
@@ -156,5 +159,13 @@ func (d *decoder) passesSnapshot() {
 	}
 	if c.Has != 0 {
 		d.step(spec.Observe, c)
+	}
+}
+
+// receiveAnswerToSnapshot lets a leader count the copy that its snapshot has given a follower, unless that has refused it.
+func (d *decoder) receiveAnswerToSnapshot() {
+	s, x := d.s, d.exchange()
+	if term := cmp.Or(d.messageTerm(), s.term); x.peer != nil && x.result != spec.Fails && s.leads(term) {
+		d.add(spec.Receive).Message = spec.Message{Type: spec.InstallSnapshotResponse, Has: spec.MsgTerm, From: x.peer.id, To: s.id, Term: term}
 	}
 }

@@ -17,7 +17,8 @@ import (
 func (r *reader) setStateHashAside(object gjson.Result) {
 	isDigest := func(f leaf) bool { return !f.mapped && (f.path == "stateHash" || f.path == "after.stateHash") }
 	i := slices.IndexFunc(r.leaves, isDigest)
-	if i >= 0 && (r.title != "" && r.namesAction() || r.showsWholeState(object)) {
+	isOfAction := r.title != "" && r.namesAction() || r.title == spec.TakeSnapshot.String() || r.title == spec.InstallSnapshot.String()
+	if i >= 0 && (isOfAction || r.showsWholeState(object)) {
 		r.leaves[i].key, r.hashPath = names.NoKey, r.leaves[i].path
 	}
 }

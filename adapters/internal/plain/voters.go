@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,9 +17,28 @@ import (
 // A whole run of events counts majorities of the declared voters, until a line says that they change. "config" can say so too.
 
 // reconfigures reads a change of the voters. Programs do not log one fully enough to follow it, so no majority is judged after it.
-func (d *decoder) reconfigures() {
+func (d *decoder) reconfigures(c spec.State) {
 	if d.c.elected || d.l.isStated() { // before the first election, such a line only sets up the initial cluster
 		d.learn(conventions.FixedVoters, false)
+	}
+	switch {
+	case !d.isAction():
+	case d.showsLogEnd():
+		d.step(spec.Observe, c)
+	case d.s.leads(cmp.Or(c.CurrentTerm, d.s.term)):
+		d.appendChange(c)
+	}
+}
+
+// appendChange adds the entry of a leader's change, unless the line is about one that it has already. A command on that line may only
+// describe the change.
+func (d *decoder) appendChange(c spec.State) {
+	l, s, index := d.l, d.s, d.position(names.Index)
+	switch {
+	case !l.has(names.Index):
+		d.creates(c, spec.State{}, nil)
+	case index > max(s.end, s.commit, s.lastApply) && cmp.Or(l.number[names.EntryTerm], s.term) == s.term:
+		d.creates(c, spec.State{}, []spec.Entry{{Index: index}})
 	}
 }
 

@@ -58,6 +58,28 @@ func TestLateConfig(t *testing.T) {
 	assert.Equal(t, "violation at 208", got, detail)
 }
 
+// TestOldEntryAfterChange: once a newcomer has shown other voters, a follower copies an entry which is older than any whose first copy is kept.
+func TestOldEntryAfterChange(t *testing.T) {
+	const voters = `["n1","n2","n3"]`
+	line := func(action, server, role string, index int, entry string) string {
+		const rest = `,"role":%q,"votedFor":"n1","commitIndex":0,"config":%s,"log":[{"index":%d,"term":1,%s}]`
+		return actionLine(action, server, 1, fmt.Sprintf(rest, role, voters, index, entry))
+	}
+	const empty = `,"votedFor":"n1","commitIndex":0,"config":` + voters + `,"log":[]`
+	var text strings.Builder
+	text.WriteString(wholeHeader + actionLine("Timeout", "n1", 1, `,"role":"Candidate"`+empty) +
+		actionLine("HandleRequestVoteRequest", "n2", 1, `,"role":"Follower","from":"n1","messageTerm":1,"voteGranted":true`+empty) +
+		actionLine("BecomeLeader", "n1", 1, `,"role":"Leader"`+empty))
+	for index := 1; index <= 1100; index++ {
+		text.WriteString(line("ClientRequest", "n1", "Leader", index, `"command":"a"`))
+	}
+	text.WriteString(actionLine("Restart", "n4", 0, `,"role":"Follower","votedFor":null,"commitIndex":0,"config":{"voters":[]},"log":[]`))
+	for command, want := range map[string]string{"a": "conforms", "b": "violation at 1106"} {
+		got, detail := outcome(judge(t, text.String()+line("Observe", "n3", "Follower", 1, `"command":"`+command+`"`), check.Options{}))
+		assert.Equal(t, want, got, detail)
+	}
+}
+
 // TestRecordingWithOneClock: files whose headers promise one clock are one file, also if their states note messages. A vote must precede its win,
 // but equal times prove nothing.
 func TestRecordingWithOneClock(t *testing.T) {
