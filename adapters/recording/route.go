@@ -106,7 +106,7 @@ func (r *reader) noteRecording(l *line, text []byte) {
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
 		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !l.isAction && !l.hasMessage
 	}
-	r.hasSharedKeys = r.hasSharedKeys || l.hasSharedKeys() && !r.areEvents[ofState]
+	r.hasSharedKeys = r.hasSharedKeys || l.keys&ofBothReaders != 0 && !r.areEvents[ofState]
 	switch {
 	case r.keepsStates, r.areEvents[ofState]:
 	case l.shape == ofHeader: // only the reader of states knows a bootstrapped log
@@ -130,22 +130,14 @@ func (l *line) isOnlyOfCalls(text []byte) bool {
 
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
 
-// hasSharedKeys reports whether a state has a key of a recording that the events of a whole run may have too; see voters.go.
-func (l *line) hasSharedKeys() bool {
-	return l.has(keyConfig) || l.has(keyStateHash) || l.hasLogOfState()
-}
+// ofBothReaders are the keys of a recording that the events of a whole run may have too; see voters.go.
+const ofBothReaders = 1<<keyConfig | 1<<keyStateHash
 
-// hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Without the entries, the reader of states
-// can follow a change of the voters only if it has had all lines.
+// hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
+// too, so they count only beside "term", which the manual's events call "currentTerm".
 func (l *line) hasKeysOfRecording() bool {
-	return l.keys&ofDisk != 0 || l.has(keyConfig) && l.hasLogOfState()
-}
-
-// hasLogOfState reports whether a state has a snapshot, or only the end of its log. Both are common in events too, so they count only
-// beside "term", which the manual's events call "currentTerm".
-func (l *line) hasLogOfState() bool {
-	isShortened := l.has(keySnapshotIndex) || l.documented.has(keyLastIndex) && !l.has(keyLog)
-	return isShortened && l.hasTermOfState() && !l.hasOwnEnd
+	hasLogOfState := !l.hasOwnEnd && (l.has(keySnapshotIndex) || l.documented.has(keyLastIndex) && !l.has(keyLog))
+	return l.keys&ofDisk != 0 || l.hasTermOfState() && hasLogOfState
 }
 
 func (l *line) hasTermOfState() bool { return l.documented.has(keyTerm) && !l.hasOwnTerm }

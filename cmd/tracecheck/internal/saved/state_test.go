@@ -117,7 +117,7 @@ func TestQuestionAcrossState(t *testing.T) {
 
 // TestOpeningAcrossState: states from before the state was saved can still turn into events, with their messages. After 64 they stay states.
 func TestOpeningAcrossState(t *testing.T) {
-	const rest = `"commitIndex":0,"log":[],"snapshotIndex":0,"config":["a","b","c"]}`
+	const rest = `"commitIndex":0,"log":[],"snapshotIndex":0}`
 	const candidate = `"server":"a","term":1,"role":"Candidate","votedFor":"a",` + rest
 	doubtOf := func(receiver string, ticks int) string {
 		lines := []string{`{"tracecheck":1,"voters":["a","b","c"],"wholeRun":true}`,
