@@ -90,7 +90,9 @@ func (m *Machine) Behind(b *Breach, f Field) {
 	case FieldApplied:
 		m.because(b, s.applied.Lo.By, sprintf("applied %d", m.written(s.applied.Lo.N)))
 	case FieldSnapshotIndex:
-		m.because(b, s.snapshot.covers.Hi.By, sprintf("snapshot up to %d", m.written(s.snapshot.covers.Hi.N)))
+		if end := s.snapshot.covers.Hi; end.N != Any {
+			m.because(b, end.By, sprintf("snapshot up to %d", m.written(end.N)))
+		}
 	}
 }
 

@@ -45,7 +45,7 @@ func (r *stateReader) followNamedChange() {
 	case r.isAction && r.hasOnlyLabel("ChangeConfiguration"):
 		r.g.noteVoterChange()
 	case r.g.hasConfigs && r.hasOnlyLabel("Apply"):
-		if next := r.s.log.at(now.AppliedIndex).Config; next != 0 && next != now.Config { // ApplyConfiguration has its own line
+		if next := r.s.log.at(now.AppliedIndex).Config; next != 0 && next != now.Config && now.AppliedIndex <= now.CommitIndex { // ApplyConfiguration has its own line
 			now.AppliedIndex, r.a.HasHash = now.AppliedIndex-1, false
 		}
 	}

@@ -37,6 +37,17 @@ func (d *decoder) noteOfferedSnapshot() {
 	}
 }
 
+// noteShownSnapshot takes the snapshot in the state of a server, unless a line has taken that or the server has applied as much.
+func (d *decoder) noteShownSnapshot() {
+	l, s := d.l, d.s
+	if l.number[names.SnapshotIndex] == 0 || !d.c.WholeRun || l.role == spec.Leader || l.mayOfferSnapshot(l.paths[names.SnapshotIndex]) {
+		return
+	}
+	if end := d.position(names.SnapshotIndex); end > max(s.lastSnapshot, s.lastApply) {
+		s.loadable.add(end)
+	}
+}
+
 // loadBeforeApply adds that load, if the line applies entries up to an index, and the first of them lies beyond the snapshot.
 func (d *decoder) loadBeforeApply(last uint64) {
 	l, s := d.l, d.s
@@ -47,6 +58,7 @@ func (d *decoder) loadBeforeApply(last uint64) {
 	if first <= s.lastApply+1 || !d.isAction() {
 		return
 	}
+	d.noteShownSnapshot()
 	end := d.lastLoadable(first - 1)
 	mayHaveKeptMore := s.lastApply == 0 && s.loadable.hidesStart && end < first-1
 	if end > s.lastApply && !mayHaveKeptMore {

@@ -261,10 +261,6 @@ func (d *decoder) followSnapshot(was recordedState) {
 	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
 	d.s.recorded.snapshot = now
 	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
-	mayBeForeign := now.Index > d.s.lastSnapshot && l.role != spec.Leader // no line has taken it
-	if now != was.snapshot && mayBeForeign && !l.mayOfferSnapshot(l.paths[names.SnapshotIndex]) {
-		d.s.loadable.add(now.Index)
-	}
 	hasNoSender := was.leads && d.s.recorded.leads || l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed
 	if now != was.snapshot && (now.Index <= was.end || hasNoSender) && !isLoaded {
 		d.addRecordedSnapshot(now)

@@ -110,8 +110,9 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 // addLoad adds the state of a server that has loaded a snapshot up to an index. c is what its line shows of that.
 func (d *decoder) addLoad(c spec.State, index uint64) {
 	l, s := d.l, d.s
+	s.loadable.add(index)
 	if d.holds(conventions.Applies) {
-		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, index
+		c.Has, c.AppliedIndex, s.lastApply = c.Has|spec.HasApplied, index, index
 	}
 	_, term := d.keysOfSnapshot()
 	last := spec.Entry{Index: index, Term: l.number[term]}
@@ -146,14 +147,15 @@ func (d *decoder) passesSnapshot() {
 	d.compacts()
 	d.allowLoading()
 	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
-	if l.event.Receives && !l.event.Response {
+	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
+	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
+	if l.event.Receives && !l.event.Response || installs {
 		d.noteOfferedSnapshot()
 	}
 	if l.event.Receives && l.event.Response {
 		d.receiveAnswerToSnapshot()
 	}
 	c := d.state()
-	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	if isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term {
 		c = d.localState()
 	}

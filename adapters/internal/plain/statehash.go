@@ -13,12 +13,15 @@ import (
 
 // Beside an action, "stateHash" means what it does in the native format or in a state: a digest of the state machine at an index.
 
+// stepsWithCommand are those on whose lines a program may identify an entry by any hash.
+var stepsWithCommand = []names.Step{names.Apply, names.Append, names.ClientRequest, names.AdvanceCommit}
+
 // setStateHashAside notes the path of that digest, which the table of names would take for the hash of a command.
 func (r *reader) setStateHashAside(object gjson.Result) {
 	isDigest := func(f leaf) bool { return !f.mapped && (f.path == "stateHash" || f.path == "after.stateHash") }
 	i := slices.IndexFunc(r.leaves, isDigest)
-	isOfAction := r.title != "" && r.namesAction() || r.title == spec.TakeSnapshot.String() || r.title == spec.InstallSnapshot.String()
-	if i >= 0 && (isOfAction || r.showsWholeState(object)) {
+	mayBeCommand := r.title == "" || !r.namesAction() && slices.Contains(stepsWithCommand, r.event.Step)
+	if i >= 0 && (!mayBeCommand || r.showsWholeState(object)) {
 		r.leaves[i].key, r.hashPath = names.NoKey, r.leaves[i].path
 	}
 }

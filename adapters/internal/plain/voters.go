@@ -21,12 +21,40 @@ func (d *decoder) reconfigures(c spec.State) {
 	if d.c.elected || d.l.isStated() { // before the first election, such a line only sets up the initial cluster
 		d.learn(conventions.FixedVoters, false)
 	}
+	if !d.isAction() {
+		return
+	}
+	d.noteChangeEntry()
 	switch {
-	case !d.isAction():
 	case d.showsLogEnd():
 		d.step(spec.Observe, c)
 	case d.s.leads(cmp.Or(c.CurrentTerm, d.s.term)):
 		d.appendChange(c)
+	}
+}
+
+// noteChangeEntry notes that the state machine need not get the entry of a change, even if that has a command.
+func (d *decoder) noteChangeEntry() {
+	d.learn(conventions.AppliesEveryEntry, false)
+	if !d.l.has(names.Index) {
+		d.show(subject{kind: changeAt, index: d.s.end + 1}, 0)
+		return
+	}
+	index := d.position(names.Index)
+	d.show(subject{kind: changeAt, index: index}, 0)
+	if index == d.s.lastApply+1 { // this line may stand for its Apply
+		d.s.loadable.add(index)
+	}
+}
+
+// unmarkChanges keeps the steps of a line from calling such an entry a command.
+func (d *decoder) unmarkChanges() {
+	for a := d.head; a != nil && d.last != nil && d.c.Conventions.Denies(conventions.FixedVoters); a = a.Then {
+		for i, e := range a.Entries {
+			if _, isChange := d.recall(subject{kind: changeAt, index: e.Index}); isChange {
+				a.Entries[i].Kind = spec.UnknownEntry
+			}
+		}
 	}
 }
 
