@@ -17,7 +17,8 @@ func (d *decoder) followOvertakenRequest(x exchange) {
 	l, s := d.l, d.s
 	hidesMatch := x.result == spec.Holds && !x.asks && x.peer != nil && l.has(names.PrevIndex) && !l.has(names.Match)
 	mayPrecedeWrite := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != ""
-	if !hidesMatch || mayPrecedeWrite || d.c.takesOvertaken || !l.has(names.Commit) || d.position(names.PrevIndex) >= d.position(names.Commit) {
+	k := l.first(names.NewCommit, names.Commit)
+	if !hidesMatch || mayPrecedeWrite || d.c.takesOvertaken || k == names.NoKey || d.position(names.PrevIndex) >= d.position(k) {
 		return
 	}
 	c, commit := d.stateBeside(x), cmp.Or(s.commit, s.loadedCommit)
@@ -28,7 +29,7 @@ func (d *decoder) followOvertakenRequest(x exchange) {
 	case !d.misses(c, last):
 		d.c.takesOvertaken = d.c.Complete && c.LastIndex > s.end && d.position(names.PrevIndex) < commit
 	case c.LastIndex == s.end && c.CommitIndex <= commit, d.isRecorded() && !d.c.WholeRun && !s.hasTerm: // an excerpt hides the state before
-		l.setNumber(names.Match, l.number[names.Commit])
+		l.setNumber(names.Match, l.number[k])
 		s.ignored = spec.Entry{Index: last.Index, Term: d.messageTerm()}
 		d.addExcuse(d.ownAction("ignored request"), conventions.UnwrittenEntry, fmt.Sprintf("server %s told leader %s of term %d that it holds the log up to %d; its own ends at %d",
 			d.c.NameOf(s.id), d.c.NameOf(x.peer.id), d.messageTerm(), last.Index, c.LastIndex))
