@@ -1,11 +1,13 @@
 package recording
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/internal/hidden"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
@@ -41,12 +43,19 @@ func (r *reader) hasOtherVoters(g *group, config string) bool {
 
 // followNamedChange takes the name of an action beside a state, if that is a step in a change of the voters.
 func (r *stateReader) followNamedChange() {
-	switch now := &r.a.After; {
+	switch {
 	case r.isAction && r.hasOnlyLabel("ChangeConfiguration"):
 		r.g.noteVoterChange()
-	case r.g.hasConfigs && r.hasOnlyLabel("Apply"):
-		if next := r.s.log.at(now.AppliedIndex).Config; next != 0 && next != now.Config && now.AppliedIndex <= now.CommitIndex { // ApplyConfiguration has its own line
-			now.AppliedIndex, r.a.HasHash = now.AppliedIndex-1, false
-		}
+	case r.g.hasConfigs && r.hasOnlyLabel("Apply") && r.precedesVoters(): // ApplyConfiguration may have a line of its own
+		r.a.After.AppliedIndex--
+		r.a.HasHash = false
 	}
+}
+
+// precedesVoters reports whether a state has just applied a committed change, and still has the voters from before that.
+func (r *stateReader) precedesVoters() bool {
+	now := &r.a.After
+	isNew := now.AppliedIndex > r.s.AppliedIndex && now.AppliedIndex <= now.CommitIndex
+	setsOwnVoters := func(e spec.Entry) bool { return e.Index >= now.AppliedIndex && e.Config == now.Config }
+	return isNew && r.s.log.at(now.AppliedIndex).Config != 0 && !slices.ContainsFunc(r.s.log.entries, setsOwnVoters)
 }

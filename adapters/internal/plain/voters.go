@@ -26,24 +26,28 @@ func (d *decoder) reconfigures(c spec.State) {
 	}
 	d.noteChangeEntry()
 	switch {
+	case !d.s.leads(cmp.Or(c.CurrentTerm, d.s.term)):
 	case d.showsLogEnd():
-		d.step(spec.Observe, c)
-	case d.s.leads(cmp.Or(c.CurrentTerm, d.s.term)):
+		end := d.s.end
+		if d.step(spec.Observe, c); d.s.end > end {
+			d.show(subject{kind: changeAt, index: d.s.end, term: d.s.term}, 0)
+		}
+	default:
 		d.appendChange(c)
 	}
 }
 
 // noteChangeEntry notes that the state machine need not get the entry of a change, even if that has a command.
 func (d *decoder) noteChangeEntry() {
+	l, s := d.l, d.s
 	d.learn(conventions.AppliesEveryEntry, false)
-	if !d.l.has(names.Index) {
-		d.show(subject{kind: changeAt, index: d.s.end + 1}, 0)
+	if !l.has(names.Index) {
 		return
 	}
 	index := d.position(names.Index)
-	d.show(subject{kind: changeAt, index: index}, 0)
-	if index == d.s.lastApply+1 { // this line may stand for its Apply
-		d.s.loadable.add(index)
+	d.show(subject{kind: changeAt, index: index, term: cmp.Or(l.number[names.EntryTerm], s.term)}, 0)
+	if index == s.lastApply+1 && index <= d.shared().committed { // this line may stand for its Apply
+		s.loadable.add(index)
 	}
 }
 
@@ -51,7 +55,7 @@ func (d *decoder) noteChangeEntry() {
 func (d *decoder) unmarkChanges() {
 	for a := d.head; a != nil && d.last != nil && d.c.Conventions.Denies(conventions.FixedVoters); a = a.Then {
 		for i, e := range a.Entries {
-			if _, isChange := d.recall(subject{kind: changeAt, index: e.Index}); isChange {
+			if _, isChange := d.recall(subject{kind: changeAt, index: e.Index, term: cmp.Or(e.Term, d.s.term)}); isChange {
 				a.Entries[i].Kind = spec.UnknownEntry
 			}
 		}

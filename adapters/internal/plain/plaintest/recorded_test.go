@@ -78,6 +78,11 @@ func TestOldEntryAfterChange(t *testing.T) {
 		got, detail := outcome(judge(t, text.String()+line("Observe", "n3", "Follower", 1, `"command":"`+command+`"`), check.Options{}))
 		assert.Equal(t, want, got, detail)
 	}
+
+	// Only events hash the key and the value beside a command.
+	const put = `"command":"put","key":"k","value":1`
+	got, detail := outcome(judge(t, strings.Replace(text.String(), `"command":"a"`, put, 1)+line("Observe", "n3", "Follower", 1, put), check.Options{}))
+	assert.Equal(t, "conforms", got, detail)
 }
 
 // TestRecordingWithOneClock: files whose headers promise one clock are one file, also if their states note messages. A vote must precede its win,
