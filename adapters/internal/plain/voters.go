@@ -24,30 +24,36 @@ func (d *decoder) reconfigures(c spec.State) {
 	if !d.isAction() {
 		return
 	}
-	d.noteChangeEntry()
+	leads := d.s.leads(cmp.Or(c.CurrentTerm, d.s.term))
+	d.noteChangeEntry(leads)
 	switch {
-	case !d.s.leads(cmp.Or(c.CurrentTerm, d.s.term)):
+	case !leads:
 	case d.showsLogEnd():
-		end := d.s.end
-		if d.step(spec.Observe, c); d.s.end > end {
-			d.show(subject{kind: changeAt, index: d.s.end, term: d.s.term}, 0)
-		}
+		d.step(spec.Observe, c)
 	default:
 		d.appendChange(c)
 	}
 }
 
+// The values of a subject of the kind changeAt.
+const (
+	namedChange = iota
+	nextEntry   // a leader's line has had no index, and may be about an earlier entry
+)
+
 // noteChangeEntry notes that the state machine need not get the entry of a change, even if that has a command.
-func (d *decoder) noteChangeEntry() {
+func (d *decoder) noteChangeEntry(leads bool) {
 	l, s := d.l, d.s
 	d.learn(conventions.AppliesEveryEntry, false)
-	if !l.has(names.Index) {
-		return
-	}
-	index := d.position(names.Index)
-	d.show(subject{kind: changeAt, index: index, term: cmp.Or(l.number[names.EntryTerm], s.term)}, 0)
-	if index == s.lastApply+1 && index <= d.shared().committed { // this line may stand for its Apply
-		s.loadable.add(index)
+	switch {
+	case l.has(names.Index):
+		index := d.position(names.Index)
+		d.show(subject{kind: changeAt, index: index, term: cmp.Or(l.number[names.EntryTerm], s.term)}, namedChange)
+		if index == s.lastApply+1 { // this line may stand for its Apply
+			s.loadable.add(index)
+		}
+	case leads:
+		d.show(subject{kind: changeAt, index: s.end + 1, term: s.term}, nextEntry)
 	}
 }
 
@@ -55,11 +61,22 @@ func (d *decoder) noteChangeEntry() {
 func (d *decoder) unmarkChanges() {
 	for a := d.head; a != nil && d.last != nil && d.c.Conventions.Denies(conventions.FixedVoters); a = a.Then {
 		for i, e := range a.Entries {
-			if _, isChange := d.recall(subject{kind: changeAt, index: e.Index, term: cmp.Or(e.Term, d.s.term)}); isChange {
+			change, isChange := d.recall(subject{kind: changeAt, index: e.Index, term: cmp.Or(e.Term, d.s.term)})
+			isOfClient := change.value == nextEntry && d.l.event.Step == names.ClientRequest && e.Index == d.position(names.Index)
+			if isChange && !isOfClient {
 				a.Entries[i].Kind = spec.UnknownEntry
 			}
 		}
 	}
+}
+
+// setsVoters reports whether an item of a list has a configuration with voters. A struct that is no pointer stands in every entry.
+func setsVoters(l *line, item string) bool {
+	if l.configPath == "" {
+		return false
+	}
+	members, _ := header.ReadMembers(gjson.Get(item, l.configPath))
+	return len(members.Voters) > 0
 }
 
 // appendChange adds the entry of a leader's change, unless the line is about one that it has already. A command on that line may only
