@@ -60,7 +60,7 @@ type declaration struct {
 // declarations returns what the headers so far declare for each of the groups whose states have begun in this input.
 func (r *reader) declarations() (all []declaration) {
 	for _, g := range r.groups {
-		if g != nil && g.OfStates {
+		if g != nil && g.OfStates && g.hasStates { // decoded lines say that they were states, and may repeat their header
 			h := r.in.Headers.Of(g.Name)
 			all = append(all, declaration{h.WholeRun || g.WholeRun, h.Voters != "" || g.Voters != 0, h.Profile})
 		}
