@@ -10,7 +10,11 @@ import (
 // noteBootstrap takes a state c that shows the end of a log. The entries with which a server starts before any election need no leader.
 func (d *decoder) noteBootstrap(c spec.State) {
 	isFirstState := d.l.event.Step == names.Restart && d.s.writes.endShownIn == 0
-	isOfFirstTerm := c.CurrentTerm == 1 && c.LastTerm <= 1     // a later one needs the profile
+	term := c.CurrentTerm
+	if d.l.number[names.SnapshotIndex] > 0 { // etcd-io/raft may start from a snapshot of term 1, without a stored term
+		term = max(term, c.LastTerm)
+	}
+	isOfFirstTerm := term == 1 && c.LastTerm <= 1              // a later one needs the profile
 	precedesElections := d.c.WholeRun && !d.shared().campaigns // elsewhere, an election may lack its lines
 	if isFirstState && c.LastIndex > 0 && isOfFirstTerm && precedesElections {
 		d.c.Profile.BootstrapTerm = max(d.c.Profile.BootstrapTerm, 1)
