@@ -96,6 +96,7 @@ func (t *trial) finding(found *verdictOf, a *spec.Action) *Finding {
 	}
 	t.doubtOldState(f)
 	t.doubtOpenVotes(f, a)
+	t.doubtVoters(f)
 	if a.Flags&spec.SameLine != 0 || f.Doubtful {
 		f.strength = inDoubt // the line may just have been written twice
 	}

@@ -32,6 +32,7 @@ type recordedStates struct {
 	hasLostLine        bool     // the run is no longer whole
 	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none
 	hasChanges         bool     // an entry has shown the configuration that it sets
+	mayCountOnApply    bool     // see [trial.noteLaggingVoters]
 	hiddenKept         evidence // what some restart did not show
 }
 
@@ -81,6 +82,9 @@ func (c *Checker) beforeState(t *trial, a *spec.Action) {
 	t.countSinceRestart(a)
 	t.pairRestart(a)
 	t.noteVoterChange(a)
+	if c.groups.WholeRun {
+		t.noteLaggingVoters(a)
+	}
 }
 
 // pairRestart makes a restart count once, whether it has a line among the calls or shows only in a state.
@@ -98,7 +102,7 @@ func (t *trial) pairRestart(a *spec.Action) {
 // noteVoterChange notes the first state with other voters than the header. It also tells the message check.
 func (t *trial) noteVoterChange(a *spec.Action) {
 	t.hasChanges = t.hasChanges || slices.ContainsFunc(a.Entries, func(e spec.Entry) bool { return e.Config != 0 })
-	if t.changedAt == 0 && hasOtherVoters(t.group, a.After.Config) {
+	if t.changedAt == 0 && areOtherVoters(t.group, a.After.Config, t.group.Voters) {
 		t.changedAt = a.Ref
 		if t.hasStepsAndCalls {
 			t.messageCheck.VotersChange(a.Ref)
@@ -106,8 +110,9 @@ func (t *trial) noteVoterChange(a *spec.Action) {
 	}
 }
 
-func hasOtherVoters(g *spec.Group, c spec.ConfigID) bool {
-	return c != 0 && g.Voters != 0 && !slices.Equal(g.ConfigOf(c).Quorums, g.ConfigOf(g.Voters).Quorums)
+// areOtherVoters reports whether two configurations are known, and differ in their voters.
+func areOtherVoters(g *spec.Group, a, b spec.ConfigID) bool {
+	return a != 0 && b != 0 && !slices.Equal(g.ConfigOf(a).Quorums, g.ConfigOf(b).Quorums)
 }
 
 // callTally returns how often the calls have decided a rule.

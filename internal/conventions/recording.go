@@ -24,7 +24,7 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, mayTurnToStates bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, hasUnreadHandler, mayTurnToStates bool
 
 	handedOver []Copy `state:"-"` // by the current line
 
@@ -98,6 +98,12 @@ func NoteActionName(r *Recording) { r.namesActions = true }
 
 // NamesActions reports whether [NoteActionName] was called.
 func NamesActions(r *Recording) bool { return r.namesActions }
+
+// NoteUnreadHandler notes that such an action is about a message to a follower, or its answer. Only the state was read.
+func NoteUnreadHandler(r *Recording) { r.hasUnreadHandler = true }
+
+// HasUnreadHandler reports whether [NoteUnreadHandler] was called.
+func HasUnreadHandler(r *Recording) bool { return r.hasUnreadHandler }
 
 // NoteLogAfterWrite notes that such an event has handled a request, and has the entries of that request in its log.
 func NoteLogAfterWrite(r *Recording) { r.logsFollowWrites = true }

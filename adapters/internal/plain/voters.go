@@ -24,6 +24,7 @@ func (d *decoder) reconfigures(c spec.State) {
 	if !d.isAction() {
 		return
 	}
+	conventions.Settle(&d.c.Recording, aboutRequestedVoters)
 	leads := d.s.leads(cmp.Or(c.CurrentTerm, d.s.term))
 	d.noteChangeEntry(leads)
 	switch {
@@ -49,7 +50,7 @@ func (d *decoder) noteChangeEntry(leads bool) {
 	case l.has(names.Index):
 		index := d.position(names.Index)
 		d.show(subject{kind: changeAt, index: index, term: cmp.Or(l.number[names.EntryTerm], s.term)}, namedChange)
-		if index == s.lastApply+1 { // this line may stand for its Apply
+		if index == s.lastApply+1 && index <= max(s.end, d.shared().committed) { // an earlier line may have called it a command
 			s.loadable.add(index)
 		}
 	case leads:
@@ -109,10 +110,20 @@ func (d *decoder) testConfig() {
 		return
 	}
 	shown, _ := header.ReadMembers(gjson.Get(jsonline.View(d.rec.Data), l.configPath))
+	if shown.CommitQuorum != 0 {
+		d.learn(conventions.CommitQuorum, true)
+	}
 	isKnown := func(name string) bool { return d.c.Find(name) != spec.Nil } // otherwise it may list addresses, or settings
 	if !slices.ContainsFunc(shown.Voters, isKnown) || slices.Equal(d.c.ConfigOf(shown.In(d.c.Group)).Quorums, declared.Quorums) {
 		return
 	}
 	d.learn(conventions.FixedVoters, false)
-	d.raise("other voters", fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
+	about := "other voters"
+	if l.event.Step == names.ClientRequest {
+		about = aboutRequestedVoters
+	}
+	d.raise(about, fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
 }
+
+// aboutRequestedVoters is that doubt if the entry of the line may be a change, which a later line then names.
+const aboutRequestedVoters = "requested voters"
