@@ -158,10 +158,15 @@ func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 // log of actions is not held to the default once a leader, or a bootstrapped server, has written other voters than it uses.
 func (t *trial) noteLaggingVoters(a *spec.Action) {
 	g := t.group
-	isAuthor := a.After.Role == spec.Leader || !t.beginning.hasSeenCampaign()
-	setsOthers := func(e spec.Entry) bool { return areOtherVoters(g, e.Config, a.After.Config) }
-	if isAuthor && !g.Profile.ConfigOnApply && conventions.NamesActions(&g.Recording) && slices.ContainsFunc(a.Entries, setsOthers) {
-		t.mayCountOnApply = true
+	isBootstrap := !t.beginning.hasSeenCampaign()
+	if a.After.Role != spec.Leader && !isBootstrap || g.Profile.ConfigOnApply || !conventions.NamesActions(&g.Recording) {
+		return
+	}
+	for _, e := range slices.Backward(a.Entries) {
+		t.mayCountOnApply = t.mayCountOnApply || areOtherVoters(g, e.Config, a.After.Config)
+		if e.Config != 0 && !isBootstrap { // its earlier changes are over, while etcd applies bootstrapped ones one by one
+			return
+		}
 	}
 }
 

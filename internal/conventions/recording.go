@@ -99,7 +99,7 @@ func NoteActionName(r *Recording) { r.namesActions = true }
 // NamesActions reports whether [NoteActionName] was called.
 func NamesActions(r *Recording) bool { return r.namesActions }
 
-// NoteUnreadHandler notes that such an action is about a message to a follower, or its answer. Only the state was read.
+// NoteUnreadHandler notes that such an action is about a message to a follower, or about an answer. Only the state was read.
 func NoteUnreadHandler(r *Recording) { r.hasUnreadHandler = true }
 
 // HasUnreadHandler reports whether [NoteUnreadHandler] was called.

@@ -24,7 +24,7 @@ func (d *decoder) reconfigures(c spec.State) {
 	if !d.isAction() {
 		return
 	}
-	conventions.Settle(&d.c.Recording, aboutRequestedVoters)
+	conventions.Settle(&d.c.Recording, d.l.aboutVotersOfEntry())
 	leads := d.s.leads(cmp.Or(c.CurrentTerm, d.s.term))
 	d.noteChangeEntry(leads)
 	switch {
@@ -50,7 +50,8 @@ func (d *decoder) noteChangeEntry(leads bool) {
 	case l.has(names.Index):
 		index := d.position(names.Index)
 		d.show(subject{kind: changeAt, index: index, term: cmp.Or(l.number[names.EntryTerm], s.term)}, namedChange)
-		if index == s.lastApply+1 && index <= max(s.end, d.shared().committed) { // an earlier line may have called it a command
+		makesEntry := leads && index > max(s.end, d.shared().committed)
+		if index == s.lastApply+1 && !makesEntry { // an earlier line may have called it a command
 			s.loadable.add(index)
 		}
 	case leads:
@@ -110,7 +111,7 @@ func (d *decoder) testConfig() {
 		return
 	}
 	shown, _ := header.ReadMembers(gjson.Get(jsonline.View(d.rec.Data), l.configPath))
-	if shown.CommitQuorum != 0 {
+	if shown.CommitQuorum != 0 && int(shown.CommitQuorum) <= len(shown.Voters)/2 { // a larger one is a majority too
 		d.learn(conventions.CommitQuorum, true)
 	}
 	isKnown := func(name string) bool { return d.c.Find(name) != spec.Nil } // otherwise it may list addresses, or settings
@@ -119,11 +120,13 @@ func (d *decoder) testConfig() {
 	}
 	d.learn(conventions.FixedVoters, false)
 	about := "other voters"
-	if l.event.Step == names.ClientRequest {
-		about = aboutRequestedVoters
+	if l.event.Step == names.ClientRequest && l.has(names.Index) {
+		about = l.aboutVotersOfEntry()
 	}
 	d.raise(about, fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
 }
 
-// aboutRequestedVoters is that doubt if the entry of the line may be a change, which a later line then names.
-const aboutRequestedVoters = "requested voters"
+// aboutVotersOfEntry names that doubt if the entry of the line may be a change. A ChangeConfiguration with the same index settles it.
+func (l *line) aboutVotersOfEntry() string {
+	return fmt.Sprint("voters of entry ", l.number[names.Index])
+}
