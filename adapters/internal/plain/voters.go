@@ -40,6 +40,7 @@ func (d *decoder) reconfigures(c spec.State) {
 const (
 	namedChange = iota
 	nextEntry   // a leader's line has had no index, and may be about an earlier entry
+	clientEntry // it was, since a ClientRequest has made this one
 )
 
 // noteChangeEntry notes that the state machine need not get the entry of a change, even if that has a command.
@@ -54,18 +55,26 @@ func (d *decoder) noteChangeEntry(leads bool) {
 		if index == s.lastApply+1 && !makesEntry { // an earlier line may have called it a command
 			s.loadable.add(index)
 		}
-	case leads:
+	case leads && (!d.showsLogEnd() || d.endOnLine() > s.end || d.c.logsEarly): // otherwise its log shows that it has added none
 		d.show(subject{kind: changeAt, index: s.end + 1, term: s.term}, nextEntry)
 	}
 }
 
 // unmarkChanges keeps the steps of a line from calling such an entry a command.
 func (d *decoder) unmarkChanges() {
-	for a := d.head; a != nil && d.last != nil && d.c.Conventions.Denies(conventions.FixedVoters); a = a.Then {
+	if !d.c.Conventions.Denies(conventions.FixedVoters) {
+		return
+	}
+	if d.l.event.Step == names.ClientRequest {
+		made := subject{kind: changeAt, index: d.position(names.Index), term: d.s.term}
+		if change, _ := d.recall(made); change.value == nextEntry {
+			d.show(made, clientEntry)
+		}
+	}
+	for a := d.head; a != nil && d.last != nil; a = a.Then {
 		for i, e := range a.Entries {
 			change, isChange := d.recall(subject{kind: changeAt, index: e.Index, term: cmp.Or(e.Term, d.s.term)})
-			isOfClient := change.value == nextEntry && d.l.event.Step == names.ClientRequest && e.Index == d.position(names.Index)
-			if isChange && !isOfClient {
+			if isChange && change.value != clientEntry {
 				a.Entries[i].Kind = spec.UnknownEntry
 			}
 		}
