@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -151,29 +150,6 @@ func (t *trial) doubtOpenVotes(f *Finding, a *spec.Action) {
 		f.Doubt(`the followers have stored entries that no line shows; log "success" or the end of the log beside each request that they handle`)
 	case isOpenWin, needsHiddenCopies:
 		f.Doubt(`the lines of the handlers lack their effects; write each line after its step, with "voteGranted" or "success"`)
-	}
-}
-
-// noteLaggingVoters takes a state of a run that flags declare. Those cannot say that a configuration counts only once it is applied. So a
-// log of actions is not held to the default once a leader, or a bootstrapped server, has written other voters than it uses.
-func (t *trial) noteLaggingVoters(a *spec.Action) {
-	g := t.group
-	isBootstrap := !t.beginning.hasSeenCampaign()
-	if a.After.Role != spec.Leader && !isBootstrap || g.Profile.ConfigOnApply || !conventions.NamesActions(&g.Recording) {
-		return
-	}
-	for _, e := range slices.Backward(a.Entries) {
-		t.mayCountOnApply = t.mayCountOnApply || areOtherVoters(g, e.Config, a.After.Config)
-		if e.Config != 0 && !isBootstrap { // its earlier changes are over, while etcd applies bootstrapped ones one by one
-			return
-		}
-	}
-}
-
-// doubtVoters doubts the later findings that depend on which configuration counts.
-func (t *trial) doubtVoters(f *Finding) {
-	if t.mayCountOnApply && isOfMembership(f.Rule) {
-		f.Doubt(`a configuration counts only once it is applied, as in etcd; replace the flags by a header, with "profile":{"configOnApply":true} if so`)
 	}
 }
 

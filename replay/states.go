@@ -21,6 +21,7 @@ type recordedStates struct {
 	replies          *replies.Comparison // nil unless the states are those of a whole run
 	announced        spec.Set            // the servers whose next restart has had a line among the calls
 	faults           []fault             // the latest; at most maxFaults
+	lagging          laggingVoters
 
 	// The rest says how far the states can be trusted; see incomplete.go, hook_mistakes.go and recorded.go.
 	beginning          beginningOfRun
@@ -32,7 +33,6 @@ type recordedStates struct {
 	hasLostLine        bool     // the run is no longer whole
 	changedAt          spec.Ref // the first state with other voters than the header; 0 if there is none
 	hasChanges         bool     // an entry has shown the configuration that it sets
-	mayCountOnApply    bool     // see [trial.noteLaggingVoters]
 	hiddenKept         evidence // what some restart did not show
 }
 
