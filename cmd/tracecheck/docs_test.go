@@ -97,7 +97,7 @@ func commandPage(b *strings.Builder, c *cobra.Command) {
 			}
 		}
 	}
-	flags := c.LocalFlags().FlagUsages()
+	flags := asSwitches(c.LocalFlags()).FlagUsages()
 	if c.Name() == "check" {
 		flags = usageByPurpose(c.LocalFlags(), checkPurposes)
 	}

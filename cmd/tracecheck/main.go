@@ -129,6 +129,7 @@ To check your own Raft, write each server's state after every step, never on a t
 	root.SetHelpCommand(newHelp())
 	root.InitDefaultHelpCmd()
 	groupCommands(root)
+	showSwitches(root)
 	addCompletions(root)
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {

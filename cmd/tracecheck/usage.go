@@ -37,7 +37,7 @@ func showCommonFlags(check *cobra.Command) {
 		for _, name := range commonFlags {
 			common.AddFlag(c.Flags().Lookup(name))
 		}
-		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nCommon flags:\n%s\n", c.UseLine(), c.Example, common.FlagUsages())
+		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nCommon flags:\n%s\n", c.UseLine(), c.Example, asSwitches(&common).FlagUsages())
 		var others []string
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if common.Lookup(f.Name) != nil {
@@ -78,6 +78,28 @@ func groupCommands(root *cobra.Command) {
 	}
 }
 
+// bareValue is a value without its further methods.
+type bareValue struct{ pflag.Value }
+
+// asSwitches keeps pflag from printing "[=true|false]" behind each boolean flag, which would widen the whole table. They parse as before.
+func asSwitches(flags *pflag.FlagSet) *pflag.FlagSet {
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Value.Type() == "bool" {
+			f.Value = bareValue{f.Value}
+		}
+	})
+	return flags
+}
+
+// showSwitches does that in the help of all commands.
+func showSwitches(root *cobra.Command) {
+	usage := root.UsageFunc()
+	root.SetUsageFunc(func(c *cobra.Command) error {
+		asSwitches(c.Flags())
+		return usage(c)
+	})
+}
+
 func usageByPurpose(all *pflag.FlagSet, purposes []purpose) string {
 	purposes = append(slices.Clone(purposes), purpose{heading: "Other flags"})
 	sets := make([]pflag.FlagSet, len(purposes))
@@ -88,7 +110,7 @@ func usageByPurpose(all *pflag.FlagSet, purposes []purpose) string {
 	var sections []string
 	for i := range sets {
 		if sets[i].HasAvailableFlags() {
-			sections = append(sections, purposes[i].heading+":\n"+sets[i].FlagUsages())
+			sections = append(sections, purposes[i].heading+":\n"+asSwitches(&sets[i]).FlagUsages())
 		}
 	}
 	return strings.Join(sections, "\n")

@@ -25,6 +25,17 @@ func TestFlagsByPurpose(t *testing.T) {
 	})
 }
 
+// TestSwitches: no help shows a value behind a boolean flag, although one may be given.
+func TestSwitches(t *testing.T) {
+	for _, command := range []string{"", "check", "replay", "mapping new", "completion bash"} {
+		out, _, _ := tracecheck(t, append(strings.Fields(command), "--help")...)
+		require.Regexp(t, `--[a-z]+  +\w`, out, command)
+		require.NotContains(t, out, "true|false", command)
+	}
+	_, _, code := tracecheck(t, "adapters", "--verbose=false")
+	require.Zero(t, code)
+}
+
 // TestShortHelp: check --help describes only the common flags, and says where the others are.
 func TestShortHelp(t *testing.T) {
 	out, _, _ := tracecheck(t, "check", "--help")

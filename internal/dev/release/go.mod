@@ -2,7 +2,7 @@
 // dependency imports a package that no longer exists, and nothing here needs it.
 module github.com/tracecheck/tracecheck/internal/dev/release
 
-go 1.26.8
+go 1.27.0
 
 tool (
 	github.com/anchore/syft/cmd/syft

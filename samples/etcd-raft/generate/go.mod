@@ -1,6 +1,6 @@
 module github.com/tracecheck/tracecheck/samples/etcd-raft/generate
 
-go 1.26.0
+go 1.27.0
 
 require go.etcd.io/raft/v3 v3.6.0
 

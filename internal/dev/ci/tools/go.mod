@@ -1,6 +1,6 @@
 module github.com/tracecheck/tracecheck/internal/dev/ci/tools
 
-go 1.26.0
+go 1.27.0
 
 tool gotest.tools/gotestsum
 
