@@ -4,7 +4,7 @@
 // To build a copy outside this repository, take only this file, and run this in your own module:
 //
 //	go mod edit -replace github.com/tracecheck/tracecheck=PATH_OF_YOUR_CHECKOUT
-//	go mod edit -require go.etcd.io/raft/v3@v3.6.0
+//	go mod edit -require go.etcd.io/raft/v3@v3.7.0
 //	go mod tidy
 package adapter
 
@@ -49,9 +49,9 @@ func (a *Adapter) Started(node raft.BasicStatus, disk raft.Storage) {
 
 // Stored takes a node that has written a Ready to its disk, and has not yet sent its messages.
 func (a *Adapter) Stored(node raft.BasicStatus, disk raft.Storage) {
-	state := object{"server": node.ID, "role": roles[node.RaftState], "term": node.Term, "votedFor": nil, "commitIndex": node.Commit}
-	if node.Vote != raft.None {
-		state["votedFor"] = node.Vote
+	state := object{"server": node.ID, "role": roles[node.RaftState], "term": node.GetTerm(), "votedFor": nil, "commitIndex": node.GetCommit()}
+	if node.GetVote() != raft.None {
+		state["votedFor"] = node.GetVote()
 	}
 	a.err = errors.Join(a.err, addLog(state, disk))
 	a.add(state)
@@ -63,15 +63,16 @@ func addLog(state object, disk raft.Storage) error {
 	if err != nil {
 		return err
 	}
-	state["snapshotIndex"], state["snapshotTerm"], state["log"] = snapshot.Metadata.Index, snapshot.Metadata.Term, []object{}
+	end := snapshot.GetMetadata()
+	state["snapshotIndex"], state["snapshotTerm"], state["log"] = end.GetIndex(), end.GetTerm(), []object{}
 	last, err := disk.LastIndex()
-	if err != nil || last == snapshot.Metadata.Index {
+	if err != nil || last == end.GetIndex() {
 		return err
 	}
-	entries, err := disk.Entries(snapshot.Metadata.Index+1, last+1, math.MaxUint64)
+	entries, err := disk.Entries(end.GetIndex()+1, last+1, math.MaxUint64)
 	var log []object
 	for _, e := range entries {
-		log = append(log, object{"index": e.Index, "term": e.Term, "command": fmt.Sprintf("%x", e.Data)})
+		log = append(log, object{"index": e.GetIndex(), "term": e.GetTerm(), "command": fmt.Sprintf("%x", e.Data)})
 	}
 	state["log"] = log
 	return err

@@ -12,7 +12,7 @@ import (
 )
 
 func Example() {
-	run(func(state raftpb.HardState) raftpb.HardState { return state })
+	run(func(state *raftpb.HardState) *raftpb.HardState { return state })
 	// Output:
 	// conforms
 	// not checked: false-ack, prev-unchecked, early-apply, old-snapshot
@@ -20,9 +20,8 @@ func Example() {
 
 // The application's storage forgets the vote.
 func Example_bug() {
-	run(func(state raftpb.HardState) raftpb.HardState {
-		state.Vote = raft.None
-		return state
+	run(func(state *raftpb.HardState) *raftpb.HardState {
+		return &raftpb.HardState{Term: state.Term, Commit: state.Commit}
 	})
 	// Output:
 	// violation
@@ -31,10 +30,10 @@ func Example_bug() {
 
 // The application's transport acknowledges an entry that it has not delivered, so the leader commits alone.
 func Example_minority() {
-	c := elected(func(state raftpb.HardState) raftpb.HardState { return state })
+	c := elected(func(state *raftpb.HardState) *raftpb.HardState { return state })
 	c.isCut = true
 	c.settle(c.nodes[1].Propose([]byte("x")))
-	c.settle(c.nodes[1].Step(raftpb.Message{Type: raftpb.MsgAppResp, From: 2, To: 1, Term: 2, Index: 3}))
+	c.settle(c.nodes[1].Step(&raftpb.Message{Type: raftpb.MsgAppResp.Enum(), From: number(2), To: number(1), Term: number(2), Index: number(3)}))
 	_ = c.check.Report(os.Stdout)
 	// Output:
 	// violation
@@ -43,7 +42,7 @@ func Example_minority() {
 }
 
 // run elects node 1, commits an entry, restarts node 2, and elects node 3. written returns what reaches a disk.
-func run(written func(raftpb.HardState) raftpb.HardState) {
+func run(written func(*raftpb.HardState) *raftpb.HardState) {
 	c := elected(written)
 	c.settle(c.nodes[1].Propose([]byte("x")))
 	c.start(2)
@@ -52,13 +51,13 @@ func run(written func(raftpb.HardState) raftpb.HardState) {
 }
 
 // elected returns a new cluster that node 1 leads.
-func elected(written func(raftpb.HardState) raftpb.HardState) *cluster {
+func elected(written func(*raftpb.HardState) *raftpb.HardState) *cluster {
 	c := &cluster{check: adapter.New(voters), written: written}
 	for _, id := range voters {
 		c.disks[id] = raft.NewMemoryStorage()
-		first := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: raftpb.ConfState{Voters: voters}}
-		must(c.disks[id].ApplySnapshot(raftpb.Snapshot{Metadata: first}))
-		must(c.disks[id].SetHardState(raftpb.HardState{Term: 1, Commit: 1}))
+		first := &raftpb.SnapshotMetadata{Index: number(1), Term: number(1), ConfState: &raftpb.ConfState{Voters: voters}}
+		must(c.disks[id].ApplySnapshot(&raftpb.Snapshot{Metadata: first}))
+		must(c.disks[id].SetHardState(&raftpb.HardState{Term: number(1), Commit: number(1)}))
 		c.start(id)
 	}
 	c.settle(c.nodes[1].Campaign())
@@ -70,7 +69,7 @@ var voters = []uint64{1, 2, 3}
 type cluster struct {
 	nodes   [4]*raft.RawNode // by id
 	disks   [4]*raft.MemoryStorage
-	written func(raftpb.HardState) raftpb.HardState
+	written func(*raftpb.HardState) *raftpb.HardState
 	check   *adapter.Adapter
 	isCut   bool // the network loses every message
 }
@@ -106,11 +105,13 @@ func (c *cluster) handleReady(id uint64) {
 	c.check.Stored(node.BasicStatus(), c.disks[id])
 	for _, m := range ready.Messages {
 		if !c.isCut {
-			must(c.nodes[m.To].Step(m))
+			must(c.nodes[m.GetTo()].Step(m))
 		}
 	}
 	node.Advance(ready)
 }
+
+func number(n uint64) *uint64 { return &n }
 
 func must(err error) {
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/tracecheck/tracecheck"
 	"github.com/tracecheck/tracecheck/rpcrecorder"
@@ -17,7 +18,7 @@ import (
 
 const seeds, steps = 10, 6000
 
-var founders = pb.ConfState{Voters: []uint64{1, 2, 3}, Learners: []uint64{4}}
+var founders = &pb.ConfState{Voters: []uint64{1, 2, 3}, Learners: []uint64{4}}
 
 // TestCorrect needs no assertion about Raft: the recorder checks the trace when the test ends.
 func TestCorrect(t *testing.T) {
@@ -50,7 +51,7 @@ func TestPlantedBug(t *testing.T) {
 type cluster struct {
 	random   *rand.Rand
 	servers  []*server
-	messages []pb.Message
+	messages []*pb.Message
 
 	sentSnapshot, wasJoint, lostWrite bool
 }
@@ -60,9 +61,9 @@ func simulate(recorder *rpcrecorder.Recorder, seed uint64, acksEarly bool) *clus
 	c := &cluster{random: rand.New(rand.NewPCG(seed, 0))}
 	for _, id := range slices.Concat(founders.Voters, founders.Learners) {
 		s := &server{id: id, recorder: recorder, disk: raft.NewMemoryStorage(), acksEarly: acksEarly}
-		s.send = func(m pb.Message) { c.messages = append(c.messages, m) }
-		bootstrap := pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: 1, Term: 1, ConfState: founders}}
-		store(s.disk, pb.Message{Term: 1, Snapshot: &bootstrap})
+		s.send = func(m *pb.Message) { c.messages = append(c.messages, proto.CloneOf(m)) }
+		bootstrap := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(1), ConfState: proto.CloneOf(founders)}
+		store(s.disk, &pb.Message{Term: proto.Uint64(1), Snapshot: &pb.Snapshot{Metadata: bootstrap}})
 		s.start()
 		c.servers = append(c.servers, s)
 	}
@@ -114,10 +115,10 @@ func (c *cluster) deliver() {
 	m := c.messages[i]
 	c.messages = slices.Delete(c.messages, i, i+1)
 	if isLost := c.random.IntN(10) == 0; !isLost {
-		c.servers[m.To-1].receive(m)
+		c.servers[m.GetTo()-1].receive(m)
 	}
-	if m.Type == pb.MsgSnap {
+	if m.GetType() == pb.MsgSnap {
 		c.sentSnapshot = true
-		c.servers[m.From-1].node.ReportSnapshot(m.To, raft.SnapshotFinish)
+		c.servers[m.GetFrom()-1].node.ReportSnapshot(m.GetTo(), raft.SnapshotFinish)
 	}
 }

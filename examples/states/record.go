@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 type object = map[string]any
@@ -24,17 +25,17 @@ var roles = map[raft.StateType]string{
 // record writes the state of a server. It is called after every step, before the messages of that step leave.
 func (s *server) record() {
 	status := s.node.BasicStatus()
-	snapshot := must(s.log.Snapshot()).Metadata
+	snapshot := must(s.log.Snapshot()).GetMetadata()
 	s.recorder.State(s.id, object{
 		"role":          roles[status.RaftState],
-		"term":          status.Term,
-		"votedFor":      vote(status.Vote),
-		"commitIndex":   status.Commit,
+		"term":          status.GetTerm(),
+		"votedFor":      vote(status.GetVote()),
+		"commitIndex":   status.GetCommit(),
 		"lastApplied":   s.applied,
 		"stateHash":     s.machine,
 		"log":           entries(s.log),
-		"snapshotIndex": snapshot.Index,
-		"snapshotTerm":  snapshot.Term,
+		"snapshotIndex": snapshot.GetIndex(),
+		"snapshotTerm":  snapshot.GetTerm(),
 		"config":        config(s.config),
 		"stored":        stored(s.disk),
 	})
@@ -47,7 +48,7 @@ func vote(candidate uint64) any {
 	return candidate
 }
 
-func config(c pb.ConfState) object {
+func config(c *pb.ConfState) object {
 	return object{"voters": c.Voters, "outgoing": c.VotersOutgoing, "learners": c.Learners}
 }
 
@@ -56,24 +57,24 @@ func stored(disk *raft.MemoryStorage) object {
 	state, _, err := disk.InitialState()
 	check(err)
 	last := must(disk.LastIndex())
-	return object{"term": state.Term, "votedFor": vote(state.Vote), "lastLogIndex": last, "lastLogTerm": must(disk.Term(last))}
+	return object{"term": state.GetTerm(), "votedFor": vote(state.GetVote()), "lastLogIndex": last, "lastLogTerm": must(disk.Term(last))}
 }
 
 // entries returns the log after its snapshot. Of a long log, the last few entries would do.
 func entries(log *raft.MemoryStorage) (list []object) {
 	for _, e := range allEntries(log) {
-		entry := object{"index": e.Index, "term": e.Term, "command": e.Data}
-		if e.Type == pb.EntryConfChangeV2 {
+		entry := object{"index": e.GetIndex(), "term": e.GetTerm(), "command": e.Data}
+		if e.GetType() == pb.EntryConfChangeV2 {
 			var target pb.ConfState
-			check(target.Unmarshal(changeIn(e).Context))
-			entry["config"] = config(target)
+			check(proto.Unmarshal(changeIn(e).Context, &target))
+			entry["config"] = config(&target)
 		}
 		list = append(list, entry)
 	}
 	return list
 }
 
-func allEntries(log *raft.MemoryStorage) []pb.Entry {
+func allEntries(log *raft.MemoryStorage) []*pb.Entry {
 	first, last := must(log.FirstIndex()), must(log.LastIndex())
 	if first > last {
 		return nil

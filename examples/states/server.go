@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/tracecheck/tracecheck/rpcrecorder"
 )
@@ -16,7 +17,7 @@ import (
 type server struct {
 	id       uint64
 	recorder *rpcrecorder.Recorder
-	send     func(pb.Message)
+	send     func(*pb.Message)
 	disk     *raft.MemoryStorage
 
 	// acksEarly plants a bug: a follower acknowledges entries before they are on its disk.
@@ -24,9 +25,9 @@ type server struct {
 
 	// A crash loses the rest.
 	node    *raft.RawNode
-	writes  []pb.Message        // on their way to the disk, oldest first
+	writes  []*pb.Message       // on their way to the disk, oldest first
 	log     *raft.MemoryStorage // the disk and those writes; the library does not show its unstable entries
-	config  pb.ConfState
+	config  *pb.ConfState
 	applied uint64
 	machine []byte // a hash of all applied commands
 }
@@ -36,12 +37,12 @@ func (s *server) start() {
 	snapshot := must(s.disk.Snapshot())
 	state, _, err := s.disk.InitialState()
 	check(err)
-	state.Commit = max(state.Commit, snapshot.Metadata.Index)
-	check(s.disk.SetHardState(state))
+	commit := max(state.GetCommit(), snapshot.Metadata.GetIndex())
+	check(s.disk.SetHardState(&pb.HardState{Term: state.Term, Vote: state.Vote, Commit: &commit}))
 
 	s.writes, s.log = nil, raft.NewMemoryStorage()
-	store(s.log, pb.Message{Snapshot: &snapshot, Entries: allEntries(s.disk)})
-	s.config, s.applied, s.machine = snapshot.Metadata.ConfState, snapshot.Metadata.Index, snapshot.Data
+	store(s.log, &pb.Message{Snapshot: snapshot, Entries: allEntries(s.disk)})
+	s.config, s.applied, s.machine = snapshot.Metadata.ConfState, snapshot.Metadata.GetIndex(), snapshot.Data
 	s.node = must(raft.NewRawNode(&raft.Config{
 		ID: s.id, Storage: s.disk, Applied: s.applied, AsyncStorageWrites: true, StepDownOnRemoval: true,
 		ElectionTick: 10, HeartbeatTick: 1, MaxSizePerMsg: 1 << 10, MaxInflightMsgs: 8,
@@ -50,16 +51,16 @@ func (s *server) start() {
 	s.endStep()
 }
 
-func (s *server) receive(m pb.Message) {
+func (s *server) receive(m *pb.Message) {
 	_ = s.node.Step(m) // it refuses the replies of servers that it does not know
 	s.endStep()
 }
 
 // endStep records what the node has just done, and then lets its messages go.
 func (s *server) endStep() {
-	var messages []pb.Message
+	var messages []*pb.Message
 	for _, m := range s.node.Ready().Messages {
-		if m.Type == pb.MsgStorageAppend {
+		if m.GetType() == pb.MsgStorageAppend {
 			messages = append(messages, s.beginWrite(m)...)
 		} else {
 			messages = append(messages, m)
@@ -69,9 +70,9 @@ func (s *server) endStep() {
 	s.dispatch(messages)
 }
 
-func (s *server) dispatch(messages []pb.Message) {
+func (s *server) dispatch(messages []*pb.Message) {
 	for _, m := range messages {
-		switch m.To {
+		switch m.GetTo() {
 		case raft.LocalApplyThread:
 			s.apply(m.Entries)
 			s.dispatch(m.Responses)
@@ -84,14 +85,14 @@ func (s *server) dispatch(messages []pb.Message) {
 }
 
 // beginWrite queues a write. Its responses must wait for it, so only the planted bug returns any.
-func (s *server) beginWrite(write pb.Message) (early []pb.Message) {
+func (s *server) beginWrite(write *pb.Message) (early []*pb.Message) {
 	store(s.log, write)
 	if write.Snapshot != nil {
 		s.config = write.Snapshot.Metadata.ConfState
 	}
 	s.writes = append(s.writes, write)
 	for _, m := range write.Responses {
-		if s.acksEarly && m.Type == pb.MsgAppResp && m.To != s.id {
+		if s.acksEarly && m.GetType() == pb.MsgAppResp && m.GetTo() != s.id {
 			early = append(early, m)
 		}
 	}
@@ -107,29 +108,29 @@ func (s *server) finishWrite() {
 	s.writes = s.writes[1:]
 	store(s.disk, write)
 	if write.Snapshot != nil {
-		s.applied, s.machine = write.Snapshot.Metadata.Index, write.Snapshot.Data
+		s.applied, s.machine = write.Snapshot.Metadata.GetIndex(), write.Snapshot.Data
 	}
 	s.record()
 	s.dispatch(write.Responses)
 }
 
-func store(to *raft.MemoryStorage, write pb.Message) {
+func store(to *raft.MemoryStorage, write *pb.Message) {
 	if write.Snapshot != nil {
-		check(to.ApplySnapshot(*write.Snapshot))
+		check(to.ApplySnapshot(write.Snapshot))
 	}
 	check(to.Append(write.Entries))
-	if write.Term != 0 {
-		check(to.SetHardState(pb.HardState{Term: write.Term, Vote: write.Vote, Commit: write.Commit}))
+	if write.GetTerm() != 0 {
+		check(to.SetHardState(&pb.HardState{Term: write.Term, Vote: write.Vote, Commit: write.Commit}))
 	}
 }
 
-func (s *server) apply(entries []pb.Entry) {
+func (s *server) apply(entries []*pb.Entry) {
 	for _, e := range entries {
-		if e.Type == pb.EntryConfChangeV2 {
-			s.config = *s.node.ApplyConfChange(changeIn(e))
+		if e.GetType() == pb.EntryConfChangeV2 {
+			s.config = s.node.ApplyConfChange(changeIn(e))
 		}
 		hash := sha256.Sum256(slices.Concat(s.machine, e.Data))
-		s.applied, s.machine = e.Index, hash[:]
+		s.applied, s.machine = e.GetIndex(), hash[:]
 		s.record()
 	}
 }
@@ -140,7 +141,7 @@ func (s *server) compact() {
 		return
 	}
 	for _, storage := range []*raft.MemoryStorage{s.disk, s.log} {
-		must(storage.CreateSnapshot(s.applied, &s.config, s.machine))
+		must(storage.CreateSnapshot(s.applied, s.config, s.machine))
 		check(storage.Compact(s.applied))
 	}
 	s.record()
@@ -149,24 +150,25 @@ func (s *server) compact() {
 // changeVoters proposes that a voter and the learner swap places, or else to leave the joint configuration. The library's entry
 // has only the difference, so its context carries the resulting configuration for the recording.
 func (s *server) changeVoters(voter int) {
-	var change pb.ConfChangeV2
-	target := pb.ConfState{Voters: slices.Clone(s.config.Voters), Learners: s.config.LearnersNext}
+	change := new(pb.ConfChangeV2)
+	target := &pb.ConfState{Voters: slices.Clone(s.config.Voters), Learners: s.config.LearnersNext}
 	if len(s.config.VotersOutgoing) == 0 {
 		leaving, joining := s.config.Voters[voter], s.config.Learners[0]
 		target.Voters[voter], target.VotersOutgoing = joining, s.config.Voters
-		change.Transition = pb.ConfChangeTransitionJointExplicit
-		change.Changes = []pb.ConfChangeSingle{
-			{Type: pb.ConfChangeAddNode, NodeID: joining},
-			{Type: pb.ConfChangeAddLearnerNode, NodeID: leaving},
+		change.Transition = pb.ConfChangeTransitionJointExplicit.Enum()
+		change.Changes = []*pb.ConfChangeSingle{
+			{Type: pb.ConfChangeAddNode.Enum(), NodeId: &joining},
+			{Type: pb.ConfChangeAddLearnerNode.Enum(), NodeId: &leaving},
 		}
 	}
-	change.Context = must(target.Marshal())
+	change.Context = must(proto.Marshal(target))
 	check(s.node.ProposeConfChange(change))
 	s.endStep()
 }
 
-func changeIn(e pb.Entry) (change pb.ConfChangeV2) {
-	check(change.Unmarshal(e.Data))
+func changeIn(e *pb.Entry) *pb.ConfChangeV2 {
+	change := new(pb.ConfChangeV2)
+	check(proto.Unmarshal(e.Data, change))
 	return change
 }
 
