@@ -118,12 +118,12 @@ test-advice: ## wreck real clusters, and follow the advice of survivors (needs L
 test-watcher: ## follow real etcd through faults with a watcher that is killed and restarted (needs Linux and root)
 	cd internal/dev/lab && go test -count=1 -v -timeout 0 -run TestWatcher .
 
-test-alerts: ## follow real etcd, Consul and Kafka with a real Prometheus, and see which alerts fire (needs Linux, root, Java 17 and Maven)
+test-alerts: ## follow real etcd, Consul and Kafka with a real Prometheus, and see which alerts fire (needs Linux, root, Java 25 and Maven 3.10)
 	cd internal/dev/lab && go test -count=1 -v -timeout 30m -run TestAlert .
 	cd internal/dev/kafkatest && go test -count=1 -v -timeout 30m . -run 'TestKafka/.*-alerts' -versions 4.4.0 -scenarios alerts,quorum-alerts
 
 KAFKA ?=
-test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'
+test-kafka: ## play scenarios with real Apache Kafka (needs Java 25 and Maven 3.10); KAFKA='-scenarios all -keep DIR'
 	cd internal/dev/kafkatest && go test -count=1 -v -timeout 60m -parallel 3 . -accidents $(KAFKA)
 
 ETCD ?=

@@ -27,7 +27,7 @@ func TestRecorders(t *testing.T) {
 	for language, commands := range map[string][]string{
 		"python": {"python3 election.py trace.ndjson"},
 		"java":   {"javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC Recorder.java Election.java", "java Election trace.ndjson"},
-		"cpp":    {"g++ -std=c++20 -Wall -Wextra -Werror -o election election.cpp", "./election trace.ndjson"},
+		"cpp":    {"g++ -std=c++23 -Wall -Wextra -Werror -o election election.cpp", "./election trace.ndjson"},
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()

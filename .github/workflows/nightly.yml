@@ -32,7 +32,13 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-python@v5
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: internal/dev/ci/lint/package.json
       - uses: mamba-org/setup-micromamba@v2 # the lab installs some systems from conda-forge
       - name: Run one piece of the checks, as root, which the lab needs for its network namespaces
         run: |

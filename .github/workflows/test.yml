@@ -19,7 +19,13 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-python@v5
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: internal/dev/ci/lint/package.json
       - name: Run the gate, as root, which its real cluster needs for a network namespace
         run: |
           sudo git config --system --add safe.directory "$PWD"

@@ -6,13 +6,12 @@
   <description>Records what the Kafka clients of an application send and read, for tracecheck.</description>
 
   <properties>
-    <maven.compiler.source>8</maven.compiler.source>
-    <maven.compiler.target>8</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
   <dependencies>
-    <!-- The application brings its own client. The jar contains only the recorder. -->
+    <!-- The application brings its own client. The jar contains only the recorder, and is compiled against the oldest client that is tested. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../../.."
 root=$PWD
 
 before=aa094fc # the last commit without these checks
-ruff=0.17.8
+ruff=0.17.9
 mypy=2.5.0
 
 tools=$root/bin/lint
@@ -56,7 +56,7 @@ if [ ${#python[@]} -gt 0 ]; then
   echo "ruff, mypy"
   python3 -m venv "$tools/python"
   "$tools/python/bin/pip" install -q --disable-pip-version-check "ruff==$ruff" "mypy==$mypy"
-  "$tools/python/bin/ruff" check --no-cache "${python[@]}"
+  "$tools/python/bin/ruff" check --no-cache --target-version py315 "${python[@]}"
   for file in $(new '\.py$' | grep -vE '(^|/)test_|_test\.py$'); do
     "$tools/python/bin/mypy" --strict --cache-dir "$tools/mypy" "$file"
   done
@@ -77,6 +77,6 @@ if [ ${#typescript[@]} -gt 0 ]; then
   echo "tsc, eslint: TypeScript"
   modules=$root/internal/dev/ci/lint/node_modules
   [ -d "$modules" ] || npm ci --silent --prefix internal/dev/ci/lint
-  "$modules/.bin/tsc" --strict --target es2023 --module preserve --typeRoots "$modules/@types" --types node --outDir "$tools/compiled" "${typescript[@]}"
+  "$modules/.bin/tsc" --strict --target es2025 --module preserve --typeRoots "$modules/@types" --types node --outDir "$tools/compiled" "${typescript[@]}"
   "$modules/.bin/eslint" --config internal/dev/ci/lint/eslint.config.mjs "$tools/compiled"
 fi

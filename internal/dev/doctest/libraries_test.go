@@ -23,7 +23,7 @@ func TestRecordersWithLibraries(t *testing.T) {
 		status                  int
 	}{
 		{"steps in Rust", "cargo run --quiet", "conforms", 0},
-		{"etcd with zap", "go mod init example.com/mine && go get go.etcd.io/raft/v3@v3.6.0 go.uber.org/zap@v1.27.0 && " +
+		{"etcd with zap", "go mod init example.com/mine && go get go.etcd.io/raft/v3@v3.6.0 go.uber.org/zap@v1.28.0 && " +
 			"go run -tags with_tla ./zap >trace.ndjson", "conforms", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
