@@ -13,13 +13,13 @@ import (
 func TestIsValid(t *testing.T) {
 	nested := func(n int) string { return strings.Repeat("[", n) + strings.Repeat("]", n) }
 	for line, want := range map[string]bool{
-		`{"a":[]}`:                                 true,
-		`{"a":[]`:                                  false,
-		`{"a":1} {}`:                               false,
-		nested(maxDepth):                           true,
-		nested(maxDepth + 1):                       false,
-		strings.Repeat("[", 1<<20):                 false,
-		`["` + strings.Repeat("{", 2*maxDepth):     false,
+		`{"a":[]}`:                             true,
+		`{"a":[]`:                              false,
+		`{"a":1} {}`:                           false,
+		nested(maxDepth):                       true,
+		nested(maxDepth + 1):                   false,
+		strings.Repeat("[", 1<<20):             false,
+		`["` + strings.Repeat("{", 2*maxDepth): false,
 		`["` + strings.Repeat(`\"{`, 1000) + `"]`:  true,
 		"[" + strings.Repeat("{},", 1000) + "{}]":  true,
 		"[" + strings.Repeat("{},", 1000) + "{}]]": false,

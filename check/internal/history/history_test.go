@@ -63,8 +63,8 @@ func TestOutcomeOfAWrite(t *testing.T) {
 // TestRisingTimesOfSeveralClocks: one file may have been joined or sorted from clients whose clocks differ.
 func TestRisingTimesOfSeveralClocks(t *testing.T) {
 	for ops, want := range map[string]replay.Verdict{
-		"2 read 7 ok, 1 write 7 ok":                                                       replay.Inconclusive,
-		"1 write 6 ok, 2 read 7 ok, 1 write 7 ok":                                         replay.Inconclusive,
+		"2 read 7 ok, 1 write 7 ok":               replay.Inconclusive,
+		"1 write 6 ok, 2 read 7 ok, 1 write 7 ok": replay.Inconclusive,
 		"1 write 6 ok, 1 write 7 ok, 1 write 8 ok, 2 read 6 ok, 2 read 7 ok, 2 read 8 ok": replay.Inconclusive,
 		"1 write 7 fail, 2 read 7 ok, 1 write 7 ok":                                       replay.Violation,
 		"1 write 6 ok, 1 write 7 ok, 2 read 6 ok":                                         replay.Violation,

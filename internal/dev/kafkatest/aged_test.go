@@ -17,15 +17,15 @@ import (
 var ageFast = map[string]string{
 	"producer.id.expiration.ms":                "3000",
 	"producer.id.expiration.check.interval.ms": "1000",
-	"log.roll.ms":                     "2000",
-	"log.retention.check.interval.ms": "1000",
-	"log.initial.task.delay.ms":       "1000",
-	"log.segment.delete.delay.ms":     "500",
-	"log.cleaner.enable":              "true",
-	"log.cleaner.backoff.ms":          "500",
-	"log.cleaner.dedupe.buffer.size":  "4000000",
-	"log.cleaner.min.cleanable.ratio": "0.01",
-	"log.cleaner.delete.retention.ms": "1000",
+	"log.roll.ms":                              "2000",
+	"log.retention.check.interval.ms":          "1000",
+	"log.initial.task.delay.ms":                "1000",
+	"log.segment.delete.delay.ms":              "500",
+	"log.cleaner.enable":                       "true",
+	"log.cleaner.backoff.ms":                   "500",
+	"log.cleaner.dedupe.buffer.size":           "4000000",
+	"log.cleaner.min.cleanable.ratio":          "0.01",
+	"log.cleaner.delete.retention.ms":          "1000",
 }
 
 // aged ages a cluster under load, and checks a copy of its disks after each change. Then it tears a transaction in a
