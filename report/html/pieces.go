@@ -216,7 +216,7 @@ func (p *Pieces) pack() {
 	next := &piece{Lines: p.lines, Spans: p.takeSpans(), Event: p.events, Times: p.times}
 	// The limits keep a log of any length from filling the memory.
 	if p.broken || p.kept < maxPieces || p.busy && p.kept < 2*maxPieces {
-		p.room = s2.Encode(p.room[:cap(p.room)], p.open)
+		p.room = s2.EncodeSnappy(p.room[:cap(p.room)], p.open)
 		next.buffered = bytes.Clone(p.room)
 		if len(p.gaps) > 0 {
 			next.gaps, next.rows = slices.Clone(p.gaps), slices.Clone(p.rows)
