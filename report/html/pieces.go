@@ -168,7 +168,7 @@ type piece struct {
 	Times []int64       `json:"times"` // the earliest and the latest time, in µs since the first line; null if there is none
 	Text  template.HTML `json:"-"`     // gzip in base64; empty if it was left out, or is still held
 
-	// buffered is the text in S2 until the page is written. Most pieces of a long log are left out then, and gzip is much slower.
+	// buffered is the text in Snappy until the page is written. Most pieces of a long log are left out then, and gzip is much slower.
 	buffered []byte
 	gaps     []gap   // of that text
 	rows     []added // likewise; nil without gaps

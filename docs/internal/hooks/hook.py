@@ -60,7 +60,7 @@ def message(sender: object, to: object, body: object, name: str = "") -> dict[st
     return {"from": sender, "to": to, "call": name or type(body).__name__, "request": plain(body)}
 
 
-def is_torn(path: "str | os.PathLike[str]") -> bool:
+def is_torn(path: str | os.PathLike[str]) -> bool:
     """Reports whether a process was killed while it wrote the last line."""
     if not os.path.isfile(path) or os.path.getsize(path) == 0:
         return False
@@ -70,7 +70,7 @@ def is_torn(path: "str | os.PathLike[str]") -> bool:
 
 
 class Hook:
-    def __init__(self, path: "str | os.PathLike[str]", voters: Iterable[object] = (), **header: object) -> None:
+    def __init__(self, path: str | os.PathLike[str], voters: Iterable[object] = (), **header: object) -> None:
         """Begins a trace, whose header may have further keys, such as profile. Without voters, it adds to one that another process has begun."""
         voters = list(voters)
         self.file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | (os.O_TRUNC if voters else 0), 0o644)
@@ -82,7 +82,7 @@ class Hook:
             os.write(self.file, b"\n")
 
     @classmethod
-    def for_server(cls, folder: "str | os.PathLike[str]", server: object, voters: Iterable[object], **header: object) -> "Hook":
+    def for_server(cls, folder: str | os.PathLike[str], server: object, voters: Iterable[object], **header: object) -> Hook:
         """Opens the file of one server, and records a restart if that has lines. Each run needs an empty folder, and one machine's clock."""
         os.makedirs(folder, exist_ok=True)
         hook = cls(os.path.join(folder, re.sub(r"[^\w.-]", "_", str(server)) + ".ndjson"))
