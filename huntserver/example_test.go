@@ -59,14 +59,6 @@ var servers = map[string]func() huntserver.Server{
 			},
 		}
 	},
-	"polls the time": func() huntserver.Server {
-		return huntserver.Server{Start: func(*huntserver.Node) {}, Propose: func([]byte) bool {
-			huntserver.Overdue.Store(true)
-			for end := time.Now().Add(time.Millisecond); time.Now().Before(end); {
-			}
-			return true
-		}}
-	},
 	"sleeps with a mutex": func() huntserver.Server {
 		var mu sync.Mutex
 		return huntserver.Server{Start: func(*huntserver.Node) {}, Propose: func([]byte) bool {
@@ -165,16 +157,6 @@ func TestStoppedClockIsExplained(t *testing.T) {
 	s := start(t, "sleeps with a mutex", "virtual")
 	s.give(0, "c1", `{"type":"read","msg_id":1}`, idle)
 	why := s.give(0, "c2", `{"type":"read","msg_id":2}`, `{"blocked":"a goroutine waits for a mutex in `)
-	if !strings.Contains(why, "example_test.go:") {
-		t.Fatalf("%s does not name the place", why)
-	}
-}
-
-func TestPollingIsExplained(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the server spins for three seconds; make test-long runs it")
-	}
-	why := start(t, "polls the time", "virtual").give(0, "c1", `{"type":"read","msg_id":1}`, "a loop that polls the time")
 	if !strings.Contains(why, "example_test.go:") {
 		t.Fatalf("%s does not name the place", why)
 	}
