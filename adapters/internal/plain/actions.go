@@ -43,8 +43,10 @@ func (l *line) hasKeysOfAction() bool {
 
 // showsMessage reports whether the line has the peer and the term of a message, beside the term of its server.
 func (l *line) showsMessage() bool {
-	own, other := l.first(names.OwnTerm, names.Term), l.first(names.MessageTerm, names.ReplyTerm, names.Term)
-	hasTwoTerms := own == names.OwnTerm && other != names.NoKey || own == names.Term && other == names.MessageTerm
+	hasTwoTerms := l.has(names.Term) && l.has(names.MessageTerm)
+	if l.has(names.OwnTerm) {
+		hasTwoTerms = l.has(names.MessageTerm) || l.has(names.ReplyTerm) || l.has(names.Term)
+	}
 	return hasTwoTerms && !l.guessesOwnTerm && l.hasPeer()
 }
 

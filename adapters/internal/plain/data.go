@@ -27,6 +27,9 @@ type dataKey struct {
 
 func (d *decoder) testData() {
 	l := d.l
+	if len(l.mayBeData) == 0 && l.applied == "" {
+		return
+	}
 	k := l.first(names.Index, names.Applied, names.NewCommit, names.Commit)
 	if k == names.NoKey || l.negative[k] {
 		return

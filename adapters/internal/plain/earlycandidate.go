@@ -11,9 +11,11 @@ import (
 // renameEarlyCandidate reads a server as a follower if it calls itself a candidate before it raises its term.
 func (d *decoder) renameEarlyCandidate() {
 	l, s := d.l, d.s
+	if l.role == spec.UnknownRole {
+		return
+	}
 	mayStillBeCandidate := s.role >= spec.Candidate || s.early.Role == spec.Candidate && s.early.Has != 0 // no line has shown it step down
 	switch next := l.recordedTerm() + 1; {
-	case l.role == spec.UnknownRole:
 	case l.role == spec.Follower && l.pre && l.event.Step == names.Timeout && d.actionsPrecede(): // its next line may show that role
 		s.timeouts.earlyCandidateOf = next
 	case l.role != spec.Candidate, mayStillBeCandidate:

@@ -49,8 +49,9 @@ func (d *decoder) exchange() exchange {
 	case e.Step == names.Heartbeat && l.hasAny(names.PrevIndex, names.Match):
 		x.request = spec.AppendEntriesRequest
 	}
-	hasRequestKeys := l.hasAny(names.EndOffset, names.LastIndex, names.OfferedIndex, names.MessageTerm)
-	x.isBareVote = e.Step == names.RequestVote && !e.Request && !hasRequestKeys
+	if e.Step == names.RequestVote && !e.Request {
+		x.isBareVote = !l.hasAny(names.EndOffset, names.LastIndex, names.OfferedIndex, names.MessageTerm) // a request has one of them
+	}
 	sendsRequest := e.MaySendRequest() && (e.Request || d.mayAsk(x, d.s) && !x.isBareVote)
 	if sendsRequest && l.has(names.Success) { // "ok" only says that the request has left
 		x.result = e.Result
@@ -200,7 +201,11 @@ func (d *decoder) settleBareVote(x *exchange) {
 
 // messageTerm returns the term that is most likely that of the message.
 func (d *decoder) messageTerm() uint64 {
-	return d.l.number[d.l.first(names.MessageTerm, names.ReplyTerm, names.Term, names.OwnTerm)]
+	k := d.l.either(names.MessageTerm, names.ReplyTerm)
+	if k == names.NoKey {
+		k = d.l.either(names.Term, names.OwnTerm)
+	}
+	return d.l.number[k]
 }
 
 // leaderOf returns the other server that has led a term, or nil.

@@ -28,6 +28,10 @@ func (d *decoder) labelsState() bool {
 
 // hasMereLabel reports whether the event of such a line is no sure step, as "Tick" and "DropMessage" are not. The line is then only a state.
 func (d *decoder) hasMereLabel() bool {
+	return d.l.role != spec.UnknownRole && d.isMereLabel() // as in [decoder.isLabelled], this much is inlined
+}
+
+func (d *decoder) isMereLabel() bool {
 	l, e := d.l, d.l.event
 	switch {
 	case !d.isLabelled():

@@ -37,8 +37,8 @@ func (d *decoder) position(k names.Key) uint64 {
 
 // count converts a position. Once one above 0 has been read as the paper's, it is too late for another way of counting.
 func (d *decoder) count(shift conventions.Convention, position uint64) uint64 {
-	if position > 0 {
-		d.suppose(shift, false)
+	if position > 0 && !d.c.Conventions.Knows(shift) {
+		d.learn(shift, false)
 	}
 	switch {
 	case !d.holds(shift):
@@ -60,7 +60,7 @@ func (d *decoder) learnNumbering() {
 		d.learn(conventions.AppliesEveryEntry, false) // control records are not applied
 		d.suppose(conventions.IndexesFromZero, true)
 	}
-	if slices.Contains(stepsOfOneEntry, step) && l.isZero(names.Index) && l.result != spec.Fails {
+	if l.isZero(names.Index) && slices.Contains(stepsOfOneEntry, step) && l.result != spec.Fails {
 		d.countsFromZero(conventions.IndexesFromZero)
 	}
 	if l.hasNegative(names.LastIndex, names.OwnLastIndex, names.OfferedIndex, names.PrevIndex) {
@@ -97,7 +97,7 @@ func (d *decoder) learnCommitNumbering() {
 	if l.hasNegative(names.Commit, names.NewCommit, names.LeaderCommit) {
 		d.countsFromZero(conventions.CommitsFromZero)
 	}
-	commitsEntry0 := l.event.Step == names.AdvanceCommit && l.isZero(l.first(names.NewCommit, names.Commit))
+	commitsEntry0 := l.event.Step == names.AdvanceCommit && l.isZero(l.keyOfCommit())
 	if commitsEntry0 && d.holds(conventions.IndexesFromZero) {
 		d.suppose(conventions.CommitsFromZero, true)
 	}
@@ -118,7 +118,7 @@ func (d *decoder) lengthHasDummy() bool {
 func (l *line) isZero(k names.Key) bool { return l.has(k) && l.number[k] == 0 && !l.negative[k] }
 
 func (l *line) hasNegative(keys ...names.Key) bool {
-	return slices.ContainsFunc(keys, func(k names.Key) bool { return l.negative[k] })
+	return l.hasMinusOne && slices.ContainsFunc(keys, func(k names.Key) bool { return l.negative[k] })
 }
 
 // countsFromZero takes a sign that a family of positions is counted from 0. It asks if earlier lines were read otherwise.

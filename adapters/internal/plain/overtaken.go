@@ -16,9 +16,12 @@ import (
 func (d *decoder) followOvertakenRequest(x exchange) {
 	l, s := d.l, d.s
 	hidesMatch := x.result == spec.Holds && !x.asks && x.peer != nil && l.has(names.PrevIndex) && !l.has(names.Match)
+	if !hidesMatch {
+		return
+	}
 	mayPrecedeWrite := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != ""
-	k := l.first(names.NewCommit, names.Commit)
-	if !hidesMatch || mayPrecedeWrite || d.c.takesOvertaken || k == names.NoKey || d.position(names.PrevIndex) >= d.position(k) {
+	k := l.keyOfCommit()
+	if mayPrecedeWrite || d.c.takesOvertaken || k == names.NoKey || d.position(names.PrevIndex) >= d.position(k) {
 		return
 	}
 	c, commit := d.stateBeside(x), cmp.Or(s.commit, s.loadedCommit)

@@ -108,10 +108,12 @@ func (d *decoder) winsByUnloggedVote() bool {
 
 // noteAsker notes the candidate of a vote request. One that asks itself follows raft.tla.
 func (d *decoder) noteAsker(x exchange) {
+	if x.request != spec.RequestVoteRequest || x.peer == nil {
+		return
+	}
 	sends, handles := x.asks && !x.answer, !x.asks && !d.l.event.Response
 	namesReceiver, namesSender := sends && d.l.hasAny(names.To, names.Peer), handles && d.l.hasAny(names.From, names.Peer)
 	switch {
-	case x.request != spec.RequestVoteRequest || x.peer == nil:
 	case x.peer == d.s && (namesReceiver || namesSender && d.isOwnVoteOpen()):
 		d.learnOwnVote(false)
 	case sends:

@@ -40,6 +40,9 @@ var repeated = adapters.Outcome{Verdict: adapters.Ignored, Why: "repeated line",
 // repeatsLine reports whether the current line is such a copy.
 func (d *decoder) repeatsLine() bool {
 	l, recent := d.l, &d.s.recent
+	if !l.has(names.Time) && !l.hasSeq {
+		return false
+	}
 	recent.areNumbered = recent.areNumbered || l.hasSeq && !slices.Contains(stepsOfClients, l.event.Step)
 	seq := d.seq()
 	if !d.isOfRecording() && !d.c.WholeRun && !l.namesAction() || !l.has(names.Time) && !seq.Exists() {

@@ -180,7 +180,7 @@ func (d *decoder) restart(c spec.State) {
 		s.told.commit, s.told.allowed = min(s.told.commit, c.CommitIndex), min(s.told.allowed, c.CommitIndex)
 	}
 	if mayBeOfProgram {
-		d.doubtKey(l.first(names.NewCommit, names.Commit))
+		d.doubtKey(l.keyOfCommit())
 		d.step(spec.Observe, shown)
 	}
 }

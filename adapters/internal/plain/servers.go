@@ -289,14 +289,14 @@ func (d *decoder) mayBeOneServer(a, b string) bool {
 var addressParts = lazy.MustCompile(`^(?:\w+://)?(\[[\w:]+\]|[\w.-]*):\d{2,5}/?$`)
 
 func isAddress(name string) bool {
-	return strings.IndexByte(name, ':') >= 0 && addressParts().MatchString(name)
+	return len(name) >= len(":80") && strings.IndexByte(name, ':') >= 0 && addressParts().MatchString(name)
 }
 
 // isNumberOf reports whether a name is only the number in another, as "1" is in "node1".
 func isNumberOf(number, name string) bool {
-	stem, ends := strings.CutSuffix(name, number)
-	if !ends || stem == "" || number == "" {
+	if number == "" || len(number) >= len(name) {
 		return false
 	}
-	return strings.Trim(number, "0123456789") == "" && !strings.ContainsAny(stem, "0123456789")
+	stem, ends := strings.CutSuffix(name, number)
+	return ends && strings.Trim(number, "0123456789") == "" && !strings.ContainsAny(stem, "0123456789")
 }

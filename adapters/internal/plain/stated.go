@@ -12,7 +12,7 @@ import (
 // keepOwnTerm adds the server's own term on a line, if no step has had it. before is the term that its earlier lines have shown.
 func (d *decoder) keepOwnTerm(before uint64) {
 	l, s := d.l, d.s
-	k := l.first(names.NewTerm, names.OwnTerm)
+	k := l.keyOfOwnTerm()
 	term := l.number[k]
 	switch {
 	case k == names.NoKey, term == s.term:
@@ -61,10 +61,12 @@ func (s *server) mayCampaignIn(term uint64) bool {
 // takeNextTerm adds the change of the term that was put off, once the server acts as a follower, or states a lower one. In a whole state, any other counts.
 func (d *decoder) takeNextTerm() {
 	l, s := d.l, d.s
+	if s.nextTerm <= s.term {
+		return
+	}
 	follows := (l.event.Step.Topic() == names.OfLog || l.event.Step == names.AppendEntries) && !l.hasTerm()
-	falls := l.isStated() && l.has(names.OwnTerm) && l.number[l.first(names.NewTerm, names.OwnTerm)] < s.nextTerm
+	falls := l.isStated() && l.has(names.OwnTerm) && l.number[l.keyOfOwnTerm()] < s.nextTerm
 	switch {
-	case s.nextTerm <= s.term:
 	case d.isRecorded() && l.recordedTerm() != s.nextTerm: // the log on the line is of a later time
 		d.remember(d.add(spec.BecomeFollower), inTerm(s.nextTerm))
 	case follows, falls:
@@ -79,7 +81,7 @@ func (d *decoder) keepOwnVote(lastVote uint64) {
 	if !l.has(names.Vote) || lastVote != s.term {
 		return
 	}
-	c := inTerm(l.number[l.first(names.NewTerm, names.OwnTerm)])
+	c := inTerm(l.number[l.keyOfOwnTerm()])
 	d.showsVote(&c)
 	isNews := c.VotedFor != spec.Nil && c.VotedFor != s.vote
 	if isNews && c.CurrentTerm == s.term && l.recordedTerm() == s.term { // a bare term may be a later one of the server
@@ -89,6 +91,9 @@ func (d *decoder) keepOwnVote(lastVote uint64) {
 
 // keepOwnLog adds what a documented or mapped line shows of the log, the commit index and the state machine, if no step has had it.
 func (d *decoder) keepOwnLog() {
+	if !d.l.showsVoteOrLog() {
+		return
+	}
 	l, c := d.l, d.state()
 	if !l.event.IsMessage() {
 		d.showsBareCommit(&c)
@@ -102,7 +107,7 @@ func (d *decoder) keepOwnLog() {
 	}
 	forget(&c, spec.HasRole|spec.HasVote|d.judged&^spec.HasTerm)
 	// lastApplied may run ahead of the lines of the applied entries, but not of the commit index beside it.
-	if commit := l.first(names.NewCommit, names.Commit); commit != names.NoKey && l.number[names.Applied] > l.number[commit] {
+	if commit := l.keyOfCommit(); commit != names.NoKey && l.number[names.Applied] > l.number[commit] {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, d.position(names.Applied)
 		setCommit(&c, d.position(commit))
 	}
@@ -116,7 +121,8 @@ func (d *decoder) keepOwnLog() {
 // hasFollowed says that the server's last vote was for another.
 func (d *decoder) keepLeadership(hasFollowed bool) {
 	l, s := d.l, d.s
-	if d.leaderOf(s.term) == nil || l.number[l.first(names.NewTerm, names.OwnTerm)] != s.term {
+	isOnlyMessage := l.event.IsMessage() && l.role != spec.Leader
+	if isOnlyMessage || l.number[l.keyOfOwnTerm()] != s.term || d.leaderOf(s.term) == nil {
 		return
 	}
 	if l.role == spec.Leader && hasFollowed {

@@ -69,7 +69,7 @@ func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(c) && !
 // state returns what a line shows of its server under keys that cannot be those of a message.
 func (d *decoder) state() (c spec.State) {
 	l := d.l
-	if k := l.first(names.NewTerm, names.OwnTerm); k != names.NoKey {
+	if k := l.keyOfOwnTerm(); k != names.NoKey {
 		setTerm(&c, l.number[k])
 	}
 	if l.role != spec.UnknownRole {
