@@ -32,7 +32,7 @@ func (l *line) namesAction() bool {
 // namesStepOfSpec reports whether that action handles a request, or is VoteAccepted. Other names, such as Timeout, BecomeLeader or
 // RequestVote, are common as labels of a program's own functions, which need not take that step.
 func (l *line) namesStepOfSpec() bool {
-	e := l.event
+	e := &l.event
 	return l.namesAction() && (e.OfSpec && e.Receives && !e.Response || l.grantsVote() && !e.HasDirection())
 }
 
@@ -177,9 +177,9 @@ func (d *decoder) testCommitter(c spec.State) {
 }
 
 // testRecount doubts a leader that lowers its commit index, if no answer has shown its matchIndex. The machine would take any of them for a late one.
-func (d *decoder) testRecount(c spec.State) {
+func (d *decoder) testRecount(c *spec.State) {
 	s := d.s
-	falls := has(&c, spec.HasCommit) && c.CommitIndex < s.commit && s.commitTerm == c.CurrentTerm && s.leads(c.CurrentTerm)
+	falls := has(c, spec.HasCommit) && c.CommitIndex < s.commit && s.commitTerm == c.CurrentTerm && s.leads(c.CurrentTerm)
 	if falls && d.isAction() && !d.holds(conventions.Acks) && !d.allowsFallingCommits() {
 		d.raise("falling commit", fmt.Sprintf(`the commit index of leader %s falls, and no line shows a late answer; log "matchIndex", or allow it with commitMayFall`,
 			d.c.NameOf(s.id)))
@@ -187,27 +187,27 @@ func (d *decoder) testRecount(c spec.State) {
 }
 
 // isWholeMessage reports whether a line shows enough of its message to be read exactly.
-func (d *decoder) isWholeMessage(x exchange) bool {
+func (d *decoder) isWholeMessage(x *exchange) bool {
 	l, s := d.l, d.s
 	repeatsStep := s.hasJustEntered && l.number[l.first(names.OwnTerm, names.Term)] < s.term // see [decoder.showsFormerTerm]
 	return l.showsMessage() && x.peer != nil && !repeatsStep
 }
 
 // receivesAnswer reads HandleRequestVoteResponse or HandleAppendEntriesResponse.
-func (d *decoder) receivesAnswer(x exchange) {
+func (d *decoder) receivesAnswer(x *exchange) {
 	c := d.stateBeside(x)
-	c = d.afterStep(c, d.effectOfTerm(c))
+	c = d.afterStep(c, d.effectOfTerm(&c))
 	d.testFirstAcknowledgement(x)
 	a := d.addAnswer(x)
 	if c.Role == spec.Leader && !d.s.leads(c.CurrentTerm) { // this vote lets it win
 		d.step(spec.Observe, c)
 		return
 	}
-	d.showState(a, c)
+	d.showState(a, &c)
 }
 
 // testFirstAcknowledgement doubts a commit that has come before it. The machine could not know then that arrivals have lines.
-func (d *decoder) testFirstAcknowledgement(x exchange) {
+func (d *decoder) testFirstAcknowledgement(x *exchange) {
 	s := d.s
 	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts)
 	needsOthers := s.backed == s.term                                                          // a lone voter does not
@@ -255,17 +255,17 @@ func (d *decoder) testArrivals(c spec.State) {
 }
 
 // handlesRequest reads the receipt of a request, the answer to it, or both.
-func (d *decoder) handlesRequest(x exchange) {
+func (d *decoder) handlesRequest(x *exchange) {
 	l, s, c := d.l, d.s, d.stateBeside(x)
 	if !l.event.Response && !l.event.Sends {
 		d.takeLogBeforeAnswer(x, &c)
 		d.receiveRequest(x, &c)
 		d.learnRequests(x)
 	}
-	c = d.afterStep(c, d.effectOfRequest(x, c))
+	c = d.afterStep(c, d.effectOfRequest(x, &c))
 	switch x.result {
 	case spec.Holds:
-		d.testMatch(c)
+		d.testMatch(&c)
 		d.agree(x, c)
 		if has(&c, spec.HasVote) && c.VotedFor != s.vote { // it has not kept the vote that it has granted
 			d.record(spec.Observe, c)
@@ -284,7 +284,7 @@ func (d *decoder) handlesRequest(x exchange) {
 
 // testMatch doubts an acknowledgement beyond all that its server has accepted or appended. The machine would assume that
 // a request has had its effect later, or without a line.
-func (d *decoder) testMatch(c spec.State) {
+func (d *decoder) testMatch(c *spec.State) {
 	s := d.s
 	s.longest = max(s.longest, s.end, c.LastIndex, s.request.LogIndex+s.request.Entries)
 	showsRequests := s.request.Type != spec.NoMessage && !d.l.event.Response && !d.c.Conventions.Denies(conventions.Requests)
@@ -294,7 +294,7 @@ func (d *decoder) testMatch(c spec.State) {
 }
 
 // effectOfTerm returns the role and the vote of a server that has entered the term of a message. c is the state on its line.
-func (d *decoder) effectOfTerm(c spec.State) spec.State {
+func (d *decoder) effectOfTerm(c *spec.State) spec.State {
 	s := d.s
 	if c.CurrentTerm <= s.term || c.CurrentTerm != d.messageTerm() ||
 		d.timeoutNames() == 0 || s.stoodBlindly || (d.use.showsStateBefore || !s.hasTerm) && !d.c.WholeRun { // it may have entered that term by an election of its own
@@ -304,7 +304,7 @@ func (d *decoder) effectOfTerm(c spec.State) spec.State {
 }
 
 // effectOfRequest returns what the answer to a request says about the state of its server.
-func (d *decoder) effectOfRequest(x exchange, c spec.State) spec.State {
+func (d *decoder) effectOfRequest(x *exchange, c *spec.State) spec.State {
 	effect := d.effectOfTerm(c)
 	switch {
 	case x.result == spec.Fails && d.l.has(names.ReplyTerm):

@@ -133,7 +133,7 @@ func (d *decoder) dropAnnouncements() {
 
 // beginElectionOfPeer reads what a line of a term shows of the other server that it names.
 func (d *decoder) beginElectionOfPeer(term uint64) {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	sendsAnswer := e.Response && !e.Receives
 	key := l.first(names.Candidate, names.Leader, names.From, names.Peer)
 	switch {
@@ -166,7 +166,7 @@ func (d *decoder) named(k names.Key) *server { return d.c.serverOf(d.c.Find(d.re
 
 // proveOwnCampaign looks for what only a candidate or a leader does, on a line of a term.
 func (d *decoder) proveOwnCampaign(term uint64) {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	getsVote := e.Step == names.RequestVote && !l.pre && e.Response && e.Receives && l.result == spec.Holds && l.has(names.MessageTerm)
 	wins := d.showsOwnWin()
 	isCandidate := s.role == spec.Candidate || s.role == spec.UnknownRole && s.offer.Term == max(s.term, 1)
@@ -187,14 +187,14 @@ func (d *decoder) showsOwnWin() bool {
 }
 
 func (d *decoder) asksForVote() bool {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	sends := e.Sends || e.Request && !e.Receives && l.has(names.To) && d.named(names.To) != d.s
 	return e.Step == names.RequestVote && !l.pre && sends && !e.Response && cmp.Or(l.result, e.Result) == spec.Unknown
 }
 
 // followAnnouncer decides by a line of a term whether the election that its server has announced begins, is over, or may still come.
 func (d *decoder) followAnnouncer(term uint64) {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	isTold := e.Step == names.BecomeFollower || e.Step == names.UpdateTerm && l.hasAny(names.From, names.MessageTerm)
 	isNext, hasRival := term == s.term+1, s.term < d.shared().highestTerm
 	mayShowElection := d.c.showsAfter&spec.HasRole == 0 && (s.role == spec.PreCandidate || !hasRival) // as the state before this step
@@ -220,7 +220,7 @@ func (d *decoder) followAnnouncer(term uint64) {
 
 // staysInTerm reads a line that does not show its server in the term that it has announced.
 func (d *decoder) staysInTerm(term uint64) {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	follows := e.Step == names.AppendEntries && !e.Response && l.result == spec.Holds
 	isOfProcess := e.Step.Topic() == names.OfProcess
 	isOver := follows || isOfProcess || l.stepsDown()

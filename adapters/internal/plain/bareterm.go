@@ -25,7 +25,7 @@ func (d *decoder) hasEnteredBareTerm() bool {
 
 // takeTermOfVote gives the state c that term, if its vote does not fit the last one of the server. That is a guess, unless a whole run shows a
 // new vote for the sender.
-func (d *decoder) takeTermOfVote(x exchange, c *spec.State) {
+func (d *decoder) takeTermOfVote(x *exchange, c *spec.State) {
 	l := d.l
 	isNew := has(c, spec.HasVote) && c.VotedFor != d.s.vote
 	fitsNoEarlierTerm := d.c.WholeRun && d.named(names.Vote).firstStood == l.number[names.Term]
@@ -52,7 +52,7 @@ func (d *decoder) observeBeginning(c spec.State) {
 }
 
 // showsGrant reports whether only the state c of a handler shows that it votes for the sender.
-func (d *decoder) showsGrant(x exchange, c spec.State) bool {
+func (d *decoder) showsGrant(x *exchange, c spec.State) bool {
 	handlesRequest := d.l.namesAction() && x.request == spec.RequestVoteRequest && !x.asks && x.result == spec.Unknown
 	if !handlesRequest || x.peer == nil || x.peer == d.s || c.VotedFor != x.peer.id {
 		return false

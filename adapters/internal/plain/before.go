@@ -31,7 +31,7 @@ func (d *decoder) takeBefore() {
 	c := d.valuesBefore()
 	mayChangeTerm := l.role != spec.Leader || l.event.Step == names.Timeout                    // a lone voter wins within that
 	isWithheld := s.told.awaited != 0 || s.unfinished.kind != noMidStep || s.nextTerm > s.term // the machine lacks that last line
-	if s.hasLeft(c) && mayChangeTerm || isWithheld {
+	if s.hasLeft(&c) && mayChangeTerm || isWithheld {
 		return
 	}
 	mayVoteWithin := l.recordedTerm() <= s.term // a line within it would have the new term
@@ -44,7 +44,7 @@ func (d *decoder) takeBefore() {
 	if c.CommitIndex <= s.commit {
 		forget(&c, spec.HasCommit)
 	}
-	if c.Has&^spec.HasTerm != 0 || s.changesTerm(c) {
+	if c.Has&^spec.HasTerm != 0 || s.changesTerm(&c) {
 		d.record(spec.Observe, c)
 		d.judged = 0 // the other values of the line have yet to reach the machine
 	}

@@ -101,7 +101,7 @@ func (d *decoder) followCompaction() {
 		return
 	}
 	mayHaveLostEnd := strings.HasPrefix(s.logText, strings.TrimSuffix(l.text(names.Log), "]"))
-	if c := d.localState(); mayHaveLostEnd && (restarts || d.isWriting(c) || s.hasLeft(c)) {
+	if c := d.localState(); mayHaveLostEnd && (restarts || d.isWriting(c) || s.hasLeft(&c)) {
 		return
 	}
 	l.setText(names.Log, "")

@@ -32,7 +32,7 @@ func (d *decoder) mayPrecedeWrite() bool {
 }
 
 // takeLogBeforeAnswer reads the log in the state c of a line that handles a request, if it may accept entries.
-func (d *decoder) takeLogBeforeAnswer(x exchange, c *spec.State) {
+func (d *decoder) takeLogBeforeAnswer(x *exchange, c *spec.State) {
 	if x.result == spec.Fails || x.request != spec.AppendEntriesRequest || d.use.followsWrite() {
 		return
 	}
@@ -208,7 +208,7 @@ func (d *decoder) learnLateLog(c spec.State, last spec.Entry) {
 }
 
 // watchHandler reads the state c of a handler, while no line has shown the term from before its step.
-func (d *decoder) watchHandler(x exchange, c *spec.State) {
+func (d *decoder) watchHandler(x *exchange, c *spec.State) {
 	if x.result != spec.Holds || !d.l.namesAction() || d.use.followsWrite() || c.CurrentTerm < d.messageTerm() {
 		return
 	}
@@ -220,7 +220,7 @@ func (d *decoder) watchHandler(x exchange, c *spec.State) {
 	case d.mayPrecedeWrite() && d.isWholeMessage(x):
 		d.takeLogBeforeAnswer(x, c)
 		precedesStep := d.use.showsBefore&spec.HasLastIndex != 0 || d.c.earlyHandler != "" && d.isOfRecording()
-		if c.Role == spec.Candidate && precedesStep && !d.hasLeftRole(*c) && !d.followsStep(*c) {
+		if c.Role == spec.Candidate && precedesStep && !d.hasLeftRole(c) && !d.followsStep(c) {
 			c.Role = spec.Follower
 		}
 	case x.request == spec.AppendEntriesRequest:
@@ -254,11 +254,11 @@ func (d *decoder) observeBefore(c *spec.State, fields spec.StateFields) {
 }
 
 // testUnwritten doubts the last acknowledgement of a server, if the state c of a later step lacks the entry.
-func (d *decoder) testUnwritten(c spec.State) {
-	s, e, ack := d.s, d.l.event, d.s.unwritten
-	if ack.term == 0 {
+func (d *decoder) testUnwritten(c *spec.State) {
+	if d.s.unwritten.term == 0 {
 		return
 	}
+	s, e, ack := d.s, &d.l.event, d.s.unwritten
 	d.endPartialWrite()
 	crashes := e.Step.Topic() == names.OfProcess
 	beginsStep := e.Receives || e.Step == names.Timeout || crashes // another line may be part of the step that writes
@@ -270,13 +270,13 @@ func (d *decoder) testUnwritten(c spec.State) {
 			conventions.Settle(&d.c.Recording, d.partialWrite())
 		}
 		s.unwritten = acknowledgement{}
-	case !beginsStep || !has(&c, spec.HasLastIndex):
+	case !beginsStep || !has(c, spec.HasLastIndex):
 	case isLaterTerm && (ack.isShown || c.LastIndex != ack.end): // another leader may have replaced it
 		s.unwritten = acknowledgement{}
-	case d.isNeverWritten(c, isLaterTerm):
+	case d.isNeverWritten(*c, isLaterTerm):
 		d.refute(d.ownAction("write"), "still shows that log at a later step")
 		s.unwritten = acknowledgement{}
-	case lacks(c, ack.last):
+	case lacks(*c, ack.last):
 		d.raise("unwritten", fmt.Sprintf("%s has acknowledged entry %d in term %d, and its log lacks that entry at a later step",
 			d.c.NameOf(s.id), ack.last.Index, ack.term))
 	default:

@@ -27,16 +27,16 @@ func (d *decoder) mayPrecedeStep() bool { return (d.c.WholeRun || d.c.logsEarly)
 // afterStep returns the state after an action. c is the state on its line, and effect has the values that the action leaves.
 // A value that contradicts the effect stays, unless it is from before the step.
 func (d *decoder) afterStep(c, effect spec.State) spec.State {
-	u, before := d.use, d.stateBefore(c)
+	u, before := d.use, d.stateBefore(&c)
 	d.readLog(&c)
 	d.takeLeftRole(&c)
-	d.testCandidacy(c)
-	changed := c.Has & effect.Has & differing(before, effect)
-	early := changed &^ differing(c, before) &^ u.showsAfter
-	if d.followsStep(c) {
+	d.testCandidacy(&c)
+	changed := c.Has & effect.Has & differing(&before, &effect)
+	early := changed &^ differing(&c, &before) &^ u.showsAfter
+	if d.followsStep(&c) {
 		early = 0
 	}
-	if d.hasLeftRole(c) {
+	if d.hasLeftRole(&c) {
 		early &^= spec.HasRole
 	}
 	d.s.earlyRole = spec.UnknownRole
@@ -44,7 +44,7 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 		d.s.earlyRole = c.Role
 	}
 	if early&spec.HasRole != 0 && c.Role == spec.Leader { // its win has had its effect
-		d.confirmEffect(c)
+		d.confirmEffect(&c)
 	}
 	if early != 0 {
 		d.noteEarlyValues(c, early)
@@ -57,7 +57,7 @@ func (d *decoder) afterStep(c, effect spec.State) spec.State {
 	}
 	hasEnteredBefore := d.c.logsEarly && c.CurrentTerm > d.s.term && !d.c.WholeRun
 	if !u.showsStateBefore && u.showsBefore&spec.HasLastIndex == 0 && !hasEnteredBefore { // otherwise it is the effect of an earlier step
-		u.showsAfter |= c.Has & changed &^ differing(c, effect) &^ u.showsBefore
+		u.showsAfter |= c.Has & changed &^ differing(&c, &effect) &^ u.showsBefore
 	}
 	showsNewVote := changed&spec.HasVote != 0 && c.VotedFor != spec.Nil && c.VotedFor == effect.VotedFor
 	if showsNewVote && d.s.leftRole != spec.UnknownRole { // stepping down casts no vote
@@ -102,7 +102,7 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 		d.excuse(c, spec.HasRole)
 	}
 	repeatsRole := c.Role > spec.Follower && c.Role == s.leftRole && c.CurrentTerm == s.term && d.messageTerm() >= s.term
-	mayBeEarly := (c.Has&wholeState != wholeState || d.c.logsEarly) && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(*c)
+	mayBeEarly := (c.Has&wholeState != wholeState || d.c.logsEarly) && d.use.showsAfter&spec.HasRole == 0 && !d.followsStep(c)
 	lacksOldTerm := d.c.logsEarly && s.hasJustEntered // such a program would show that too
 	if d.l.event.Receives && repeatsRole && mayBeEarly && !lacksOldTerm {
 		d.excuse(c, spec.HasRole)
@@ -110,7 +110,7 @@ func (d *decoder) takeLeftRole(c *spec.State) {
 }
 
 // testCandidacy doubts the receipt of a message by a candidate whose election an earlier line has ended. The machine would assume a pre-vote.
-func (d *decoder) testCandidacy(c spec.State) {
+func (d *decoder) testCandidacy(c *spec.State) {
 	s := d.s
 	mayHaveEndedIt := d.c.logsEarly && s.settledIn < s.term // the line of one handler may follow that of the new role
 	if c.Role == spec.Candidate && d.l.event.Receives && s.hasEndedElection(c.CurrentTerm) && !mayHaveEndedIt {
@@ -124,7 +124,7 @@ func (s *server) hasEndedElection(term uint64) bool {
 
 // followOldVote reads the vote in the state c of a line with the answer x. A handler may show its new term with the old vote. But if a grant
 // then shows its own vote, values do not precede their steps, and the server may have voted twice.
-func (d *decoder) followOldVote(x exchange, c *spec.State) {
+func (d *decoder) followOldVote(x *exchange, c *spec.State) {
 	s := d.s
 	switch {
 	case x.result == spec.Unknown: // only the state shows a vote
@@ -163,20 +163,20 @@ func (d *decoder) keepsOldVote(c spec.State) bool {
 }
 
 // followsStep reports whether the state c cannot be from before the step of its line.
-func (d *decoder) followsStep(c spec.State) bool {
+func (d *decoder) followsStep(c *spec.State) bool {
 	switch {
 	case d.l.isAfterStep(), c.LastTerm > c.CurrentTerm: // no earlier state has an entry of a later term
 		return true
 	case !d.l.event.IsMessage():
 		return false
-	case d.c.WholeRun && d.isRecorded() && d.showsNewGrant(c):
+	case d.c.WholeRun && d.isRecorded() && d.showsNewGrant(*c):
 		return true
 	}
 	return c.Role == spec.Candidate && c.LastTerm == c.CurrentTerm // a candidate has no entry of its own term
 }
 
 // hasLeftRole reports whether the role in the state c of an answer would be wrong before its step too.
-func (d *decoder) hasLeftRole(c spec.State) bool {
+func (d *decoder) hasLeftRole(c *spec.State) bool {
 	s := d.s
 	switch c.Role {
 	case spec.Leader: // a whole state is read at one time, and a server steps down before it answers in a new term
@@ -214,7 +214,7 @@ func (u *use) learnTiming(field spec.StateFields, showsChange bool) {
 func (u *use) followsWrite() bool { return u.showsAfter&spec.HasLastIndex != 0 }
 
 // stateBefore returns the term, the role and the vote of the current server before a line that shows c.
-func (d *decoder) stateBefore(c spec.State) spec.State {
+func (d *decoder) stateBefore(c *spec.State) spec.State {
 	s := d.s
 	before := spec.State{CurrentTerm: s.term, Role: cmp.Or(s.role, spec.Follower), VotedFor: s.vote}
 	if c.Role == spec.PreCandidate && d.l.stepsDown() { // a pre-vote needs no line
@@ -243,7 +243,7 @@ func (d *decoder) stateBefore(c spec.State) spec.State {
 }
 
 // differing returns which of the term, the role, the vote and the end of the log differ between two states.
-func differing(a, b spec.State) (fields spec.StateFields) {
+func differing(a, b *spec.State) (fields spec.StateFields) {
 	if a.CurrentTerm != b.CurrentTerm {
 		fields |= spec.HasTerm
 	}
@@ -316,12 +316,12 @@ const wholeState = spec.HasTerm | spec.HasRole | spec.HasVote | spec.HasCommit |
 
 // confirmEffect settles the doubt about the early values of a server, if c is a state of a later line and has other ones. The doubt
 // stands if the server handles its next message in the old role.
-func (d *decoder) confirmEffect(c spec.State) {
+func (d *decoder) confirmEffect(c *spec.State) {
 	early := &d.s.early
 	switch {
 	case early.Has == 0 || d.hasEarlyValues:
-	case early.Has&^logEnd == 0 && !has(&c, spec.HasLastIndex): // a new term alone says nothing about the log
-	case c.Has&(early.Has|spec.HasTerm)&differing(c, early.State) != 0:
+	case early.Has&^logEnd == 0 && !has(c, spec.HasLastIndex): // a new term alone says nothing about the log
+	case c.Has&(early.Has|spec.HasTerm)&differing(c, &early.State) != 0:
 		if !d.hasSameEffect(early) {
 			conventions.Settle(&d.c.Recording, early.title)
 		}

@@ -84,7 +84,7 @@ func (d *decoder) testVotes() {
 }
 
 // testCopies asks about the line of a leader that commits, and itself counts too few copies. c is the state on it.
-func (d *decoder) testCopies(c spec.State) {
+func (d *decoder) testCopies(c *spec.State) {
 	l, s := d.l, d.s
 	commitsNow := l.event.Step == names.AdvanceCommit || s.commitTerm == s.term // otherwise it may have inherited the index
 	if c.CommitIndex <= s.commit || s.role != spec.Leader || c.CurrentTerm > s.term || !commitsNow {

@@ -40,9 +40,11 @@ const (
 	answeringSide
 )
 
-func (d *decoder) exchange() exchange {
-	l, e := d.l, d.l.event
-	x := exchange{request: requestOf[e.Step], result: cmp.Or(l.result, e.Result)}
+// exchange returns the part that the current server has in the message of the line. It reuses its result.
+func (d *decoder) exchange() *exchange {
+	l, e := d.l, &d.l.event
+	x := &d.x
+	*x = exchange{request: requestOf[e.Step], result: cmp.Or(l.result, e.Result)}
 	switch {
 	case l.pre:
 		x.request = spec.PreVoteRequest
@@ -57,19 +59,19 @@ func (d *decoder) exchange() exchange {
 		x.result = e.Result
 	}
 	x.answer = e.Response || x.result != spec.Unknown
-	d.findPeer(&x)
+	d.findPeer(x)
 	// A leader that "receives a heartbeat" of a follower gets the answer.
 	namesBothRoles := x.by == names.Voter && d.peer(x.keyOfAsker()) == d.s
 	x.answer = x.answer || namesBothRoles && e.Receives
 	x.asks = namesBothRoles || d.asks(x)
 	if x.isBareVote && !x.answer {
-		d.settleBareVote(&x)
+		d.settleBareVote(x)
 	}
 	return x
 }
 
 // keyOfAsker returns the key that names the sender of a request by its role.
-func (x exchange) keyOfAsker() names.Key {
+func (x *exchange) keyOfAsker() names.Key {
 	if x.request == spec.RequestVoteRequest || x.request == spec.PreVoteRequest {
 		return names.Candidate
 	}
@@ -95,7 +97,7 @@ func (d *decoder) findPeer(x *exchange) {
 }
 
 // mayAsk reports whether a server is known to campaign or to lead in the term of the message.
-func (d *decoder) mayAsk(x exchange, s *server) bool {
+func (d *decoder) mayAsk(x *exchange, s *server) bool {
 	term := cmp.Or(d.messageTerm(), d.s.term)
 	if s == nil || term == 0 {
 		return false
@@ -104,8 +106,8 @@ func (d *decoder) mayAsk(x exchange, s *server) bool {
 }
 
 // asks reports whether the request is that of the line's own server.
-func (d *decoder) asks(x exchange) bool {
-	e := d.l.event
+func (d *decoder) asks(x *exchange) bool {
+	e := &d.l.event
 	isPlainRequest := !x.answer && !x.isBareVote
 	switch {
 	case e.Sends && x.isBareVote && d.mayAsk(x, x.peer) && !d.mayAsk(x, d.s): // "vote sent"
@@ -128,7 +130,7 @@ func (d *decoder) asks(x exchange) bool {
 }
 
 // asksByRoles decides by who campaigns or leads. Where that is open, the event keeps the side that it has had before.
-func (d *decoder) asksByRoles(x exchange) bool {
+func (d *decoder) asksByRoles(x *exchange) bool {
 	peer := x.peer
 	if peer == nil && x.keyOfAsker() == names.Leader {
 		peer = d.leaderOf(cmp.Or(d.messageTerm(), d.s.term))
@@ -153,8 +155,8 @@ func (d *decoder) asksByRoles(x exchange) bool {
 }
 
 // asksByKeys is the last resort. both says that the two servers campaign against each other.
-func (d *decoder) asksByKeys(x exchange, both bool) bool {
-	e := d.l.event
+func (d *decoder) asksByKeys(x *exchange, both bool) bool {
+	e := &d.l.event
 	answerComesFromPeer := x.by == names.From && e.Response
 	receivesVote := e.Receives && x.isBareVote
 	isReceipt := x.by == names.Voter || answerComesFromPeer || receivesVote

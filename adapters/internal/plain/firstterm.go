@@ -61,7 +61,7 @@ func (d *decoder) confirmFirstTimeout() {
 
 // showsElectionInTerm1 reports whether the line shows that a Timeout of term 1 has led to a request or a win in that term.
 func (d *decoder) showsElectionInTerm1() bool {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	asker := d.s
 	if k := l.first(names.Candidate, names.Leader, names.From); k != names.NoKey && !e.Response {
 		asker = d.named(k)

@@ -21,7 +21,7 @@ type hiddenCommit struct {
 
 // followHiddenHeartbeat takes an index that the current server has committed.
 func (d *decoder) followHiddenHeartbeat(index uint64) {
-	s, e := d.s, d.l.event
+	s, e := d.s, &d.l.event
 	if index <= max(s.commit, s.told.allowed) || !d.holds(conventions.CommitRequests) && s.told.awaited == 0 {
 		return
 	}
@@ -82,7 +82,7 @@ func (d *decoder) hasHiddenHeartbeat(index uint64) spec.Truth {
 }
 
 // noteHeartbeat takes a request that has arrived. A heartbeat with a line ends the excuse, unless the next request to that server brings its index.
-func (d *decoder) noteHeartbeat(x exchange) {
+func (d *decoder) noteHeartbeat(x *exchange) {
 	m, hidden := &d.s.request, &d.c.hiddenCommit
 	isEmpty := x.request == spec.AppendEntriesRequest && d.l.event.Receives && m.Has&spec.MsgEntries != 0 && m.Entries == 0
 	d.c.showsEmptyRequests = d.c.showsEmptyRequests || isEmpty

@@ -36,7 +36,7 @@ func (s *server) latestElection() uint64 {
 
 // doubtHiddenRequest makes the steps of such a handler likely, unless its answer has only one place. A yes to a server that cannot have asked
 // in the term on that line is taken to be for its latest election.
-func (d *decoder) doubtHiddenRequest(x exchange) {
+func (d *decoder) doubtHiddenRequest(x *exchange) {
 	h, c := &d.s.handler, &d.s.handler.state
 	switch {
 	case !h.isSet, !h.hidesRequest, x.result == spec.Fails:
@@ -52,7 +52,7 @@ func (d *decoder) doubtHiddenRequest(x exchange) {
 	case c.CurrentTerm < x.peer.latestElection():
 		isBeforeFirst := c.CurrentTerm < cmp.Or(x.peer.firstStood, x.peer.latestElection())
 		lacksVote := x.request == spec.RequestVoteRequest && has(&c.State, spec.HasVote) && c.VotedFor != x.peer.id
-		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0 && !d.s.hasLeft(c.State); !d.c.logsOnEntry {
+		if d.c.logsOnEntry = d.c.logsOnEntry || isBeforeFirst && d.c.showsAfter&termOrVote == 0 && !d.s.hasLeft(&c.State); !d.c.logsOnEntry {
 			return
 		}
 		hasOneElection := x.peer.firstStood == 0 || x.peer.firstStood == x.peer.latestElection()
@@ -77,7 +77,7 @@ func (d *decoder) mayAnswerLaterElection(peer *server, c spec.State) bool {
 }
 
 // lastTermOnLine returns the term of the last entry in the state c of a handler, or 0 if the line does not show it.
-func (d *decoder) lastTermOnLine(x exchange, c spec.State) uint64 {
+func (d *decoder) lastTermOnLine(x *exchange, c spec.State) uint64 {
 	if x.request != spec.AppendEntriesRequest || !has(&c, spec.HasVote) { // a bare key may describe the request
 		return c.LastTerm
 	}

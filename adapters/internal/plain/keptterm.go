@@ -29,7 +29,7 @@ func (d *decoder) notePreVote() {
 }
 
 // notePreVoteMessage looks for a pre-vote that no Timeout has begun, although its start must lie within the log.
-func (d *decoder) notePreVoteMessage(x exchange) {
+func (d *decoder) notePreVoteMessage(x *exchange) {
 	s := x.peer
 	if x.asks {
 		s = d.s

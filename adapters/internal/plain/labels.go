@@ -32,7 +32,7 @@ func (d *decoder) hasMereLabel() bool {
 }
 
 func (d *decoder) isMereLabel() bool {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	switch {
 	case !d.isLabelled():
 		return false
@@ -51,7 +51,7 @@ func (d *decoder) isMereLabel() bool {
 // mayNameHandler reports whether the line has only the name of a request, beside a role that cannot send it. Many programs give that name
 // to its handler, but not if they have raft.tla's name for one.
 func (d *decoder) mayNameHandler() bool {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	cannotSend := e.Step == names.RequestVote && l.role != spec.Candidate || e.Step == names.AppendEntries && l.role != spec.Leader
 	hasOnlyName := !e.Receives && !e.Response && !l.pre && !l.hasPeer() && !l.has(names.MessageTerm)
 	return cannotSend && hasOnlyName && !d.hasHandlers

@@ -96,7 +96,7 @@ func (d *decoder) stepsDownWithin(h enteredHandler) bool {
 	switch {
 	case h.showsAfter:
 	case (hasNewTerm || hasYielded) && mayLag && !showsGrant && followsOwnStep: // but not the vote or the write
-		d.confirmEffect(shown.State)
+		d.confirmEffect(&shown.State)
 		return true
 	case shown != h.state, !d.c.logsOnEntry && (!d.c.timeoutPrecedes || d.c.showsAfter&termOrVote != 0):
 	case hasNewTerm, hasYielded && mayLag:

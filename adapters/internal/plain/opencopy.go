@@ -21,7 +21,7 @@ type openCopy struct {
 
 // followOpenCopy takes each line of a whole run once its steps are made. commit is the index of its server before the line.
 func (d *decoder) followOpenCopy(commit uint64) {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	mayPrecedeSteps := d.c.earlyHandler != "" || !d.c.showsVotesInTime
 	lacksCopies := !d.holds(conventions.FollowerLogs) && !d.holds(conventions.Acks)
 	if !mayPrecedeSteps && !lacksCopies || !d.isAction() || conventions.LogsFollowWrites(&d.c.Recording) {

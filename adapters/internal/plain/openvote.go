@@ -34,7 +34,7 @@ const votesOfWin = "votes of a win"
 
 // followOpenVote takes each line once its steps are made. term and vote are those of its server before the line.
 func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	if l.stepsDown() || e.Step == names.Persist { // a handler may log those before it votes
 		s.openVote.hasSteppedDown = s.openVote.hasSteppedDown || l.stepsDown()
 		return

@@ -16,7 +16,7 @@ import (
 
 // isOtherEvent reports whether a line of some server is no known step of that server.
 func (d *decoder) isOtherEvent(name string) bool {
-	l, e := d.l, d.l.event
+	l, e := d.l, &d.l.event
 	switch {
 	case l.title == "":
 		return !l.isState()

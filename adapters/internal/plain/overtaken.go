@@ -13,7 +13,7 @@ import (
 // Without its matchIndex, such a line looks like the acknowledgement of entries that were never written.
 
 // followOvertakenRequest completes such a yes, unless the program has taken the entries of an overtaken request before.
-func (d *decoder) followOvertakenRequest(x exchange) {
+func (d *decoder) followOvertakenRequest(x *exchange) {
 	l, s := d.l, d.s
 	hidesMatch := x.result == spec.Holds && !x.asks && x.peer != nil && l.has(names.PrevIndex) && !l.has(names.Match)
 	if !hidesMatch {

@@ -107,7 +107,7 @@ func (d *decoder) winsByUnloggedVote() bool {
 }
 
 // noteAsker notes the candidate of a vote request. One that asks itself follows raft.tla.
-func (d *decoder) noteAsker(x exchange) {
+func (d *decoder) noteAsker(x *exchange) {
 	if x.request != spec.RequestVoteRequest || x.peer == nil {
 		return
 	}

@@ -180,7 +180,7 @@ func (d *decoder) followRecordedState() {
 func (d *decoder) followRecordedVote(was spec.ID) {
 	s, c := d.s, d.recordedVote()
 	if s.early.Has == spec.HasVote && !s.early.ofHandler { // the step of a grant does not have this state
-		d.confirmEffect(c)
+		d.confirmEffect(&c)
 	}
 	if c.CurrentTerm != s.term || c.VotedFor != s.vote || s.vote == spec.Nil {
 		return

@@ -171,7 +171,7 @@ func (d *decoder) restart(c spec.State) {
 		d.ask(path, fmt.Sprintf("at this restart %q is below the commit index %d. If it is not the length of the log, map it to ignore. If it is",
 			path, s.commit), fmt.Sprintf("keys: {%q: logLength}", keyInEvent(path, l.title)))
 	}
-	if d.isAction() && s.hasLeft(c) && c.LastTerm > max(c.CurrentTerm, 1) { // the machine lets it lose a term on which nobody has acted yet
+	if d.isAction() && s.hasLeft(&c) && c.LastTerm > max(c.CurrentTerm, 1) { // the machine lets it lose a term on which nobody has acted yet
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
 	d.step(spec.Restart, c)

@@ -86,7 +86,7 @@ func (d *decoder) actor() string {
 // actorByStep returns the server that the other values of a line imply, or "". A message with both ends and no direction has
 // been sent at some time, so it counts as a receipt.
 func (l *line) actorByStep() string {
-	e := l.event
+	e := &l.event
 	isVoterOrFollower := l.has(names.Voter) && l.hasAny(names.Candidate, names.Leader) && !e.Receives
 	switch {
 	case l.subject != "":

@@ -53,18 +53,18 @@ func forget(c *spec.State, fields spec.StateFields) {
 }
 
 // changesTerm reports whether a state has another term than the last line of s.
-func (s *server) changesTerm(c spec.State) bool {
-	return has(&c, spec.HasTerm) && c.CurrentTerm != s.term
+func (s *server) changesTerm(c *spec.State) bool {
+	return has(c, spec.HasTerm) && c.CurrentTerm != s.term
 }
 
 // hasLeft reports whether a state has a term that s has left.
-func (s *server) hasLeft(c spec.State) bool { return has(&c, spec.HasTerm) && c.CurrentTerm < s.term }
+func (s *server) hasLeft(c *spec.State) bool { return has(c, spec.HasTerm) && c.CurrentTerm < s.term }
 
 // leads reports whether the last line of s has shown it as the leader of a term.
 func (s *server) leads(term uint64) bool { return s.role == spec.Leader && term == s.term }
 
 // mayShowOldTerm reports whether a state has a term that its server has left, on a line whose event is not documented or mapped.
-func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(c) && !d.showsOwnValues() }
+func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(&c) && !d.showsOwnValues() }
 
 // state returns what a line shows of its server under keys that cannot be those of a message.
 func (d *decoder) state() (c spec.State) {
@@ -158,9 +158,9 @@ func (d *decoder) termMayBeOfEntry() bool {
 func (d *decoder) step(kind spec.Kind, c spec.State) *spec.Action {
 	d.readLog(&c)
 	if kind != spec.Restart {
-		d.doubtState(c)
+		d.doubtState(&c)
 	}
-	change := d.unannouncedChange(kind, c)
+	change := d.unannouncedChange(kind, &c)
 	if kind == spec.Observe {
 		kind = change
 	} else if change != spec.Observe {
@@ -169,28 +169,30 @@ func (d *decoder) step(kind spec.Kind, c spec.State) *spec.Action {
 	if change == spec.BecomeLeader {
 		d.testVotes()
 	}
-	return d.record(kind, c)
+	a := d.add(kind)
+	d.showState(a, &c)
+	return a
 }
 
 // record adds a step with the state after it, and nothing before it. [decoder.readLog] has completed that state.
 func (d *decoder) record(kind spec.Kind, c spec.State) *spec.Action {
 	a := d.add(kind)
-	d.showState(a, c)
+	d.showState(a, &c)
 	return a
 }
 
 // showState gives the last step its state, and adds the entries that have changed in it.
-func (d *decoder) showState(a *spec.Action, c spec.State) {
+func (d *decoder) showState(a *spec.Action, c *spec.State) {
 	d.testCopies(c)
-	d.remember(a, c)
+	d.remember(a, *c)
 	if d.written != nil {
 		shown := d.add(spec.Observe)
-		shown.After, shown.Entries, d.written = c, append(shown.Entries, d.written...), nil
+		shown.After, shown.Entries, d.written = *c, append(shown.Entries, d.written...), nil
 	}
 }
 
 // unannouncedChange returns the step that has given the server its role in c, or Observe if none is needed.
-func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
+func (d *decoder) unannouncedChange(kind spec.Kind, c *spec.State) spec.Kind {
 	s := d.s
 	knowsLastTerm := s.hasTerm || d.c.WholeRun
 	switch {
@@ -206,7 +208,7 @@ func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
 
 // doubtState marks a step as a guess if it contradicts the earlier lines of its server, and a harmless habit of logging would explain
 // that. A finding that needs the step is then inconclusive.
-func (d *decoder) doubtState(c spec.State) {
+func (d *decoder) doubtState(c *spec.State) {
 	s := d.s
 	if s.hasLeft(c) {
 		d.inherit(s)
@@ -220,7 +222,7 @@ func (d *decoder) doubtState(c spec.State) {
 	if c.VotedFor != spec.Nil {
 		d.doubtVote(c.VotedFor, max(c.CurrentTerm, s.term))
 	}
-	commitFalls := has(&c, spec.HasCommit) && c.CommitIndex < s.commit && s.role == spec.Leader
+	commitFalls := has(c, spec.HasCommit) && c.CommitIndex < s.commit && s.role == spec.Leader
 	if commitFalls && d.l.event.Step != names.AdvanceCommit { // it may have been read before the last line was written
 		d.doubtOwnValues()
 	}
@@ -240,7 +242,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	if d.member {
 		d.followCount(a)
 	}
-	entersTerm := s.changesTerm(c)
+	entersTerm := s.changesTerm(&c)
 	changesRole := has(&c, spec.HasRole) && c.Role != s.role
 	if entersTerm || changesRole || has(&c, spec.HasRole) && a.Guesses == nil {
 		s.guesses = a.Guesses
@@ -279,7 +281,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	d.rememberEnd(c)
 	d.followOwnVote(a)
-	d.confirmEffect(c)
+	d.confirmEffect(&c)
 }
 
 // rememberEnd notes where the log in c ends.
@@ -294,7 +296,7 @@ func (d *decoder) rememberEnd(c spec.State) {
 		d.s.openCopy.isUnshown = false
 		d.testShownOffer(c)
 	}
-	d.testUnwritten(c)
+	d.testUnwritten(&c)
 }
 
 func (d *decoder) rememberRole(a *spec.Action) {
@@ -367,7 +369,7 @@ func (d *decoder) observeState(c spec.State) {
 
 // observeVote adds the state c, and stores its vote if that is new.
 func (d *decoder) observeVote(c spec.State) {
-	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(c))
+	isNewVote := c.VotedFor != spec.Nil && (c.VotedFor != d.s.vote || d.s.changesTerm(&c))
 	d.step(spec.Observe, c)
 	if !isNewVote {
 		return

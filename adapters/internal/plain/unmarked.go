@@ -118,7 +118,7 @@ func (s *signs) follow(p *preVoter, server string, l *line) {
 
 // markPreVote gives the current line the mark that such a program omits.
 func (d *decoder) markPreVote() {
-	l, s, e := d.l, d.s, d.l.event
+	l, s, e := d.l, d.s, &d.l.event
 	isOfElection := e.Step == names.Timeout || e.Step == names.RequestVote
 	d.heads.signs.hasMarks = d.heads.signs.hasMarks || l.hasMark()
 	if e.Step == names.Timeout && l.namesAction() && !l.pre {

@@ -22,7 +22,7 @@ const unproven = "unproven commit"
 
 // followUnprovenCommit takes a whole state, which follows the state was of its server.
 func (d *decoder) followUnprovenCommit(was recordedState) {
-	s, e, u := d.s, d.l.event, &d.c.unproven
+	s, e, u := d.s, &d.l.event, &d.c.unproven
 	d.noteBlindYes(s, s.writes.term, s.writes.reach == spec.Any)
 	voters := d.c.ConfigOf(d.c.Voters)
 	knowsVoters := voters != nil && d.holds(conventions.FixedVoters) && d.c.changeLabel == ""

@@ -138,7 +138,7 @@ func (d *decoder) writesNothing(last spec.Entry) bool {
 
 // followOffers looks for a log that is longer than any earlier request explains. The line of its handler then follows the write, even if
 // it does not show which entries have arrived.
-func (d *decoder) followOffers(x exchange) {
+func (d *decoder) followOffers(x *exchange) {
 	s, leader := d.s, x.peer
 	if x.request != spec.AppendEntriesRequest {
 		return
