@@ -71,7 +71,7 @@ func isEmpty(text string) bool { return HashOfValue(text) == 0 }
 // IsNoOp reports whether a command is the word for a no-op, or an object that has only that to say, as {"type":"noop"} does.
 func IsNoOp(text string) bool {
 	const longest = 40
-	if len(text) > longest || !strings.ContainsAny(text, "pP") {
+	if len(text) > longest || strings.IndexByte(text, 'p') < 0 && strings.IndexByte(text, 'P') < 0 {
 		return false
 	}
 	isWord := func(v gjson.Result) bool { return names.Simple(v.Str) == "noop" || names.Simple(v.Str) == "nop" }
