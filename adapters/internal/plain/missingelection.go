@@ -137,8 +137,10 @@ func (d *decoder) ruleOutCandidate(s *server, term uint64, shows string) {
 func (d *decoder) settleElection() {
 	s := d.s
 	s.elections.add(s.term)
-	conventions.Settle(&d.c.Recording, electionOf(s.term))
-	conventions.Settle(&d.c.Recording, candidacy(s, s.term))
+	if len(conventions.OpenDoubts(&d.c.Recording)) > 0 { // it takes long to format their names
+		conventions.Settle(&d.c.Recording, electionOf(s.term))
+		conventions.Settle(&d.c.Recording, candidacy(s, s.term))
+	}
 	if d.c.missing.term == s.term && d.c.missing.possible.Has(s.id) {
 		d.c.missing = missingElection{}
 	}
