@@ -55,7 +55,7 @@ func (d *decoder) noteOpenCopy() {
 		}
 	}
 	if d.l.has(names.PrevIndex) && d.l.hasAny(names.Entries, names.Count) {
-		open.reach = d.position(names.PrevIndex) + d.l.countOfEntries()
+		open.reach = d.position(names.PrevIndex) + d.countOfRequest()
 	}
 }
 
