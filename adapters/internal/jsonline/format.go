@@ -49,10 +49,10 @@ const (
 
 // Object is a line that was read. The strings in Fields may point into the line.
 type Object[E any] struct {
-	Fields E // zero unless Syntax is Valid
-	Syntax Syntax
-
 	owner *parser[E] // nil if the line was parsed ahead
+
+	Syntax Syntax // it is read first, so it shares a cache line with the first fields
+	Fields E      // zero unless Syntax is Valid
 }
 
 // Release says that the caller is done with o. The next line reuses its memory.
