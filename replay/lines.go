@@ -3,6 +3,7 @@ package replay
 import (
 	"fmt"
 
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
@@ -148,6 +149,9 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	case spec.Timeout, spec.BecomePreCandidate:
 		t.countCampaign(a.Kind)
 		l.signs.campaigned = true
+	}
+	if beside := hidden.BesideOf(a); beside != nil && replay {
+		l.checkMessagesOfState(a, beside)
 	}
 	return replay
 }

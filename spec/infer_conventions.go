@@ -49,7 +49,7 @@ func (g *Group) Adopt(v conventions.Value) {
 	}
 	g.Profile.SelfVoteOnTimeout = !v.Denies(conventions.SelfVote)
 	g.Profile.CommitsPastRequest = !v.Holds(conventions.EveryMessage)
-	g.Profile.CommitMayFall = !v.Holds(conventions.EveryMessage)
+	g.Profile.CommitMayFall = !v.Holds(conventions.EveryMessage) || conventions.DeclaresFallingCommits(&g.Recording)
 }
 
 // hasConvention reports whether the program is known to follow a convention.

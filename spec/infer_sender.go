@@ -199,10 +199,13 @@ func (m *Machine) checkAcceptsAfterPrev(s *server, answer *Message) {
 		return
 	}
 	if b := m.broken(PrevMatch, s); b != nil {
-		b.Message = sprintf("server %s accepted entries that follow %s; its own log %s",
-			m.Name(s.id), m.position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
+		m.reportMissingPrev(b, s, r)
 		m.becauseSent(b, r)
-		b.Allowed = sprintf("%s → %s reject", m.Name(s.id), m.Name(r.From))
 		m.finish(b, sprintf("acknowledges %d", m.written(answer.Match)), FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldMessageResult)
 	}
+}
+
+func (m *Machine) reportMissingPrev(b *Breach, s *server, r *request) {
+	b.Message = sprintf("server %s accepted entries that follow %s; its own log %s", m.Name(s.id), m.position(r.LogIndex, r.LogTerm), m.hasAt(s, r.LogIndex))
+	b.Allowed = sprintf("%s → %s reject", m.Name(s.id), m.Name(r.From))
 }

@@ -133,20 +133,13 @@ func (r *reader) followContradiction() {
 	}
 }
 
-// noteState takes a line that has been read as a state. If it contradicts its answer, a whole run must not pass.
+// noteState takes a line that has been read as a state.
 func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
 		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
 	}
 	if l.isAction && r.group != nil {
 		conventions.NoteActionName(&r.group.Recording)
-	}
-	if g := r.group; (l.isEvent || l.hasEntry) && g != nil && g.WholeRun && r.events.ContradictsAnswer(rec.Data) {
-		why := "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"
-		if l.hasEntry {
-			why = "this line applies an entry beyond its commit index"
-		}
-		conventions.Raise(&g.Recording, conventions.Doubt{About: "answer", Line: uint64(rec.Ref), Why: why})
 	}
 }
 

@@ -33,3 +33,25 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 		conventions.Refute(&r.g.Recording, "Resign of "+name, "appends or commits as Leader of that term")
 	}
 }
+
+// followRoles takes the actions that depend on a role which no state shows any more, or none at all.
+func (r *stateReader) followRoles(rec *ingest.Record) {
+	s, resigns := r.s, r.hasOnlyLabel("Resign")
+	if resigns && r.g.hasMessages && s.hasNoLeadership && r.role != spec.Leader {
+		r.raise("Resign of a follower", rec.Ref, r.g.NameOf(r.a.Server)+" resigns, although it does not lead")
+	}
+	startsEmpty := s.Has == 0 && r.a.After.LastIndex == 0
+	switch {
+	case r.role == spec.Leader:
+		s.hasNoLeadership = false
+	case resigns, startsEmpty, r.a.Kind == spec.Timeout, r.a.Kind == spec.Restart: // until then, the line of its Resign may be late
+		s.hasNoLeadership = true
+	}
+	change := suffrages[r.onlyLabel()]
+	r.g.hasObservers = r.g.hasObservers || change != 0
+	if (r.isAction || r.g.hasMessages) && !r.g.hasConfigs { // otherwise it is a mere label, or the states show the voters
+		r.a.Suffrage = change
+	}
+}
+
+var suffrages = map[string]spec.Suffrage{"BecomeObserver": spec.BecomesObserver, "BecomeVoter": spec.BecomesVoter}

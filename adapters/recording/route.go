@@ -68,7 +68,8 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		}
 		p.titles = append(p.titles, s.TitlePaths...)
 		p.isAction, p.isStepOfSpec, p.hasMessage = s.IsAction, s.IsStepOfSpec, s.HasMessage
-		p.hasEntry, p.hasOwnTerm = s.HasEntry, s.Paths[names.OwnTerm] == "currentTerm"
+		p.beside = s.PathsBeside
+		p.hasEntry, p.createsEntry, p.hasOwnTerm = s.HasEntry, s.CreatesEntry, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
 	return false

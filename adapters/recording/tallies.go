@@ -22,7 +22,8 @@ const ofTallies keys = 1<<keyMatch | 1<<keyGranted
 func (r *stateReader) compareTallies() {
 	now := &r.a.After
 	r.s.longestLog = max(r.s.longestLog, now.LastIndex)
-	if r.has(keyMatch) && now.Role == spec.Leader {
+	isOfMessage := r.hasMessage && gjson.Parse(r.text(keyMatch)).Type == gjson.Number
+	if r.has(keyMatch) && now.Role == spec.Leader && !isOfMessage {
 		r.compareMatchIndex()
 	}
 	if r.has(keyGranted) && (now.Role == spec.Candidate || r.a.Kind == spec.BecomeLeader) {

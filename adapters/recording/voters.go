@@ -6,12 +6,15 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
-// another one, the flat states go to the reader that can follow a change.
+// another one, the states go to the reader that can follow a change.
 
 // followVoters gives the states to their own reader, for good, if one has other voters or an entry that sets them, or if the check asks for that.
 func (r *reader) followVoters(l *line) {
@@ -23,6 +26,35 @@ func (r *reader) followVoters(l *line) {
 	if !isAskedFor && !r.hasOtherVoters(g, l.text(keyConfig)) && !hasConfigEntry(l.text(keyLog)) {
 		return
 	}
+	r.keepStates()
+}
+
+// parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change.
+func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
+	if r.readsNestedEvents() && r.changesNestedVoters(jsonline.View(rec.Data)) {
+		o := nestedFormat.Parse(jsonline.View(rec.Data))
+		if o.Syntax == jsonline.Valid && o.Fields.shape == ofState {
+			r.keepStates()
+			return o
+		}
+		o.Release()
+	}
+	return r.lineFormat().Of(rec)
+}
+
+// changesNestedVoters reports whether a line has "config" under "after", and it or an earlier one begins a change.
+func (r *reader) changesNestedVoters(text string) bool {
+	if !strings.Contains(text, `"config"`) { // much faster than parsing
+		return false
+	}
+	values := gjson.GetMany(text, pathOfNestedVoters, "group", "action", "after.log")
+	config, g := values[0], r.groupAt(r.events.Group(values[1].String()).Index)
+	conventions.NoteMayTurnToStates(&g.Recording)
+	beginsChange := values[2].Str == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
+	return config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
+}
+
+func (r *reader) keepStates() {
 	r.keepsStates, r.areEvents[ofState], r.opening = true, false, opening{}
 	if r.heads != nil && r.scouted == nil { // a scout is ahead of the other files
 		r.heads.NeedStates = true

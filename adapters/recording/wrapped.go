@@ -29,6 +29,9 @@ func objectsWithRole(object gjson.Result, path string, depth int) (paths []strin
 // locateWrapped finds the keys of a line that has a whole state under one of its keys, and sets the wrapper if it has.
 func (p *parser) locateWrapped(object gjson.Result) {
 	paths := objectsWithRole(object, "", 0)
+	if p.hasStateAfter {
+		paths = []string{"after"}
+	}
 	if len(paths) != 1 || paths[0] == "" { // two states are those around a step, or of several servers
 		return
 	}
@@ -46,7 +49,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	// An event names its server and its step itself, and the state within it may be the one before that step.
 	namesStep := func(title string) bool { return names.EventOf(object.Get(title).Str).Step > names.Observe }
 	isEvent := !strings.HasPrefix(p.paths[keyServer], prefix) && slices.ContainsFunc(p.titles, namesStep)
-	if p.hasBasicKeys() && !isEvent {
+	if p.hasBasicKeys() && (!isEvent || p.hasStateAfter) {
 		p.wrapper, p.isBare = strings.Clone(wrapper), true
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
@@ -37,12 +38,13 @@ An alarm is no step, so it becomes a question that prevents a pass.`,
 			}
 			out := bufio.NewWriterSize(c.OutOrStdout(), 1<<16)
 			var e *native.Encoder
+			var beside besideStates
 			begin := func(t *check.Trace) decoder {
-				e = native.NewEncoder(out, t.Groups)
+				e, beside = native.NewEncoder(out, t.Groups), besideStates{}
 				e.Decoded = true
-				return encoder(e, t, out)
+				return encoder(e, t, out, beside)
 			}
-			err = decodeLines(in, args[0], c.InOrStdin(), o, begin, func(r *check.Result) error { return encodeDoubt(e, r) })
+			err = decodeLines(in, args[0], c.InOrStdin(), o, begin, func(r *check.Result) error { return encodeDoubt(e, r, len(beside) > 0) })
 			if failed := out.Flush(); failed != nil {
 				return exit{3, fmt.Errorf("writing: %w", failed)}
 			}
@@ -65,10 +67,14 @@ const (
 const alarmIsNoStep = "the log has an alarm on this line, which is no step; check the log itself to see it"
 
 // encodeDoubt writes what keeps plain JSON from a pass although none of its lines does, such as a second reading as a whole run.
-func encodeDoubt(e *native.Encoder, r *check.Result) error {
+// hasDropped says that the lines lack what has stood beside some states.
+func encodeDoubt(e *native.Encoder, r *check.Result, hasDropped bool) error {
 	groups, doubt := r.Report.Groups.List, r.Report.Summary.Doubt.Why
 	if len(r.Report.Findings) > 0 {
 		doubt = ""
+	}
+	if len(r.Report.Findings) > 0 && hasDropped {
+		doubt = "a finding may rest on the messages beside the states, which these lines no longer show; check the log itself to see it"
 	}
 	if slices.ContainsFunc(groups, func(g *spec.Group) bool { return conventions.HasRefuted(&g.Recording) }) {
 		doubt = "a finding rests on how the program logs, which these lines no longer show; check the log itself to see it"
@@ -81,7 +87,7 @@ func encodeDoubt(e *native.Encoder, r *check.Result) error {
 }
 
 // encoder writes one line for each step of a trace, and for each line without one.
-func encoder(e *native.Encoder, t *check.Trace, out *bufio.Writer) decoder {
+func encoder(e *native.Encoder, t *check.Trace, out *bufio.Writer, beside besideStates) decoder {
 	return func(_ *ingest.Record, a *spec.Action, o adapters.Outcome) error {
 		e.Questions = o.Mistakes
 		step, isKRaft := a.Own.(*kraft.Action)
@@ -94,7 +100,7 @@ func encoder(e *native.Encoder, t *check.Trace, out *bufio.Writer) decoder {
 		case o.Verdict == adapters.Checked && a.Own != nil:
 			return e.Skip("not a step of Raft")
 		case o.Verdict == adapters.Checked:
-			return e.Encode(withStoredVote(a))
+			return e.Encode(beside.withLateRequest(withStoredVote(a)))
 		case o.Verdict == adapters.Damaged:
 			return e.Damaged(o.Why)
 		case o.Verdict == adapters.Unrecognised:
@@ -118,4 +124,25 @@ func withStoredVote(a *spec.Action) *spec.Action {
 	joined.After.Has, joined.After.VotedFor = a.After.Has|spec.HasVote, stored.After.VotedFor
 	joined.Flags, joined.Then = a.Flags|spec.Durable, stored.Then
 	return &joined
+}
+
+// besideStates has the last commit index of each server that has shown a message or an entry beside a state. No native line can do that.
+type besideStates map[serverOfGroup]uint64
+
+type serverOfGroup struct {
+	group uint32
+	id    spec.ID
+}
+
+// withLateRequest puts a request before its state if it may lower the commit index, since that state would be accused without it.
+func (commits besideStates) withLateRequest(a *spec.Action) *spec.Action {
+	beside, server := hidden.BesideOf(a), serverOfGroup{a.Group, a.Server}
+	was, isKnown := commits[server]
+	if beside != nil || isKnown {
+		commits[server] = a.After.CommitIndex
+	}
+	if beside == nil || beside.Received.Has&spec.MsgCommit == 0 || min(beside.Received.Commit, a.After.CommitIndex) >= was {
+		return a
+	}
+	return &spec.Action{Kind: spec.Receive, Group: a.Group, Server: a.Server, Message: beside.Received, Then: a}
 }

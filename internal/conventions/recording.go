@@ -24,7 +24,7 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, hasUnreadHandler, mayTurnToStates bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, hasUnreadHandler, hasUnreadMessage, mayTurnToStates bool
 
 	handedOver []Copy `state:"-"` // by the current line
 
@@ -104,6 +104,12 @@ func NoteUnreadHandler(r *Recording) { r.hasUnreadHandler = true }
 
 // HasUnreadHandler reports whether [NoteUnreadHandler] was called.
 func HasUnreadHandler(r *Recording) bool { return r.hasUnreadHandler }
+
+// NoteUnreadMessage notes a state beside a message or an entry that no rule gets.
+func NoteUnreadMessage(r *Recording) { r.hasUnreadMessage = true }
+
+// HasUnreadMessage reports whether [NoteUnreadMessage] was called.
+func HasUnreadMessage(r *Recording) bool { return r.hasUnreadMessage }
 
 // NoteLogAfterWrite notes that such an event has handled a request, and has the entries of that request in its log.
 func NoteLogAfterWrite(r *Recording) { r.logsFollowWrites = true }

@@ -56,6 +56,11 @@ func HasKeysOfState(line gjson.Result) bool {
 	return CountKeys(line, "server", "role", "term", "commitindex") >= 4
 }
 
+// ShowsDisk reports whether an object has a role, and what its server has stored. Only the reader of states knows that key.
+func ShowsDisk(state gjson.Result) bool {
+	return CountKeys(state.Get("stored"), "term", "currentterm", "lastlogindex") > 0 && CountKeys(state, "role", "state") > 0
+}
+
 // CountKeys returns how many keys of a line have one of some [Simple] names.
 func CountKeys(line gjson.Result, simple ...string) (n int) {
 	for name := range line.ForEach {

@@ -40,8 +40,8 @@ const (
 	answeringSide
 )
 
-// exchange returns the part that the current server has in the message of the line. It reuses its result.
-func (d *decoder) exchange() *exchange {
+// exchangeByName returns the request and the result on the current line. It reuses its result.
+func (d *decoder) exchangeByName() *exchange {
 	l, e := d.l, &d.l.event
 	x := &d.x
 	*x = exchange{request: requestOf[e.Step], result: cmp.Or(l.result, e.Result)}
@@ -51,6 +51,12 @@ func (d *decoder) exchange() *exchange {
 	case e.Step == names.Heartbeat && l.hasAny(names.PrevIndex, names.Match):
 		x.request = spec.AppendEntriesRequest
 	}
+	return x
+}
+
+// exchange adds the part that the current server has in that message.
+func (d *decoder) exchange() *exchange {
+	l, e, x := d.l, &d.l.event, d.exchangeByName()
 	if e.Step == names.RequestVote && !e.Request {
 		x.isBareVote = !l.hasAny(names.EndOffset, names.LastIndex, names.OfferedIndex, names.MessageTerm) // a request has one of them
 	}

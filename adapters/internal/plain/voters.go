@@ -29,11 +29,21 @@ func (d *decoder) reconfigures(c spec.State) {
 	d.noteChangeEntry(leads)
 	switch {
 	case !leads:
+	case d.precedesChange():
+		entry := spec.Entry{Index: d.position(names.Index)}
+		before := d.takeLogBeforeAppend(&c, entry.Index)
+		d.excuse(&c, logEnd)
+		d.creates(c, before, []spec.Entry{entry})
 	case d.showsLogEnd():
 		d.step(spec.Observe, c)
 	default:
 		d.appendChange(c)
 	}
+}
+
+// precedesChange reports whether the log on the line of a change ends right before its entry, as that of a ClientRequest has.
+func (d *decoder) precedesChange() bool {
+	return d.c.requestsPrecede && d.showsLogEnd() && !d.l.isAfterStep() && d.position(names.Index) == d.endOnLine()+1
 }
 
 // The values of a subject of the kind changeAt.

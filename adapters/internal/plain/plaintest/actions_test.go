@@ -176,7 +176,7 @@ func TestLateNativeValue(t *testing.T) {
 	}
 }
 
-// TestNestedEventsInSeveralFiles: the file of n1 fits both readers, so that of n2 decides for both. A value that only the native format has decides first.
+// TestNestedEventsInSeveralFiles: the file of n1 fits both readers, so that of n2 decides for both. A value that only the native format has prevents a pass.
 func TestNestedEventsInSeveralFiles(t *testing.T) {
 	const line = `{"time":"2027-01-05T10:00:0%dZ","action":%q,"server":%q,"after":{"currentTerm":1,"votedFor":%q}%s}` + "\n"
 	run := func(vote, ofTimeout string) *report.Report {
@@ -191,7 +191,7 @@ func TestNestedEventsInSeveralFiles(t *testing.T) {
 
 	r := run("n1", `,"entry":{"config":["n1"]}`)
 	assert.EqualValues(t, "inconclusive", r.Summary.Verdict)
-	assert.Contains(t, r.Findings[0].Message, "pass -a json")
+	assert.Contains(t, r.Findings[0].Message, `"entry.config" is checked only in the native format`)
 }
 
 // TestFilesWithoutTimes: only the causes of the lines can order the files of a legal run, whatever part of its messages they show.

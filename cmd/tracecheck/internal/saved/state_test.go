@@ -140,7 +140,7 @@ func TestOpeningAcrossState(t *testing.T) {
 	}
 	require.Empty(t, doubtOf("b", 61))
 	require.Contains(t, doubtOf("c", 0), "no line of a sends")
-	require.Contains(t, doubtOf("b", 62), "its state lacks that term")
+	require.Contains(t, doubtOf("b", 62), "lacks the effect of its granted vote")
 }
 
 // TestStateWithGroupKey: the state of a trace whose lines name their cluster knows these names.

@@ -1,0 +1,127 @@
+package recording
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters/internal/entry"
+	"github.com/tracecheck/tracecheck/adapters/internal/plain"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// In a whole run, a state may name its action and show that action's messages. They go to the machine with the state, which is judged as
+// if it stood alone. So such a log keeps what states allow: a disk that lags, changing voters, and no line for an unchanged state.
+// This file leaves out of a message what cannot be compared with the states. effects.go and arrivals.go go on from there.
+
+// followAction compares a state with the action that its line names.
+func (r *stateReader) followAction(rec *ingest.Record) {
+	if r.g.WholeRun {
+		r.followActionOfWholeRun(rec)
+	}
+	hasMore := r.hasEntry || r.hasMessage || r.isAction && slices.ContainsFunc(r.labels[:], namesMessage)
+	if hasMore && hidden.BesideOf(r.a) == nil {
+		conventions.NoteUnreadMessage(&r.g.Recording)
+	}
+}
+
+func (r *stateReader) followActionOfWholeRun(rec *ingest.Record) {
+	beside := r.readMessages(rec)
+	hasEffect := r.followEffect(rec, beside)
+	r.countArrivals(rec)
+	r.readEntryOfAction(rec)
+	r.followRoles(rec)
+	if !hasEffect {
+		r.doubtContradiction(rec)
+	}
+}
+
+// doubtContradiction takes a line whose message or entry may not have reached the machine, and compares its values as they are written.
+func (r *stateReader) doubtContradiction(rec *ingest.Record) {
+	if (r.line.isEvent && !r.g.hasPreVotes || r.hasEntry) && r.events.ContradictsAnswer(rec.Data) {
+		why := "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"
+		if r.hasEntry {
+			why = "this line applies an entry beyond its commit index"
+		}
+		r.raise("answer", rec.Ref, why)
+	}
+}
+
+// readMessages gives the state the messages on its line, and returns them. Both lack a type if there are none.
+func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
+	if !r.hasMessage {
+		return &noMessages
+	}
+	beside := r.events.ReadBeside(rec, r.a)
+	if beside == nil || beside.Step != 0 {
+		return &noMessages
+	}
+	r.g.hasMessages = true
+	if r.isPreVote(&beside.Received) || r.isPreVote(&beside.Sent) {
+		r.g.logsArrivals[spec.RequestVoteResponse] = false
+		return &noMessages
+	}
+	r.trimSent(beside)
+	r.followArrival(&beside.Received, rec.Ref)
+	hidden.SetBeside(r.a, beside)
+	return beside
+}
+
+var noMessages plain.Beside
+
+// withoutOfferedSnapshot returns a state without the snapshot of its message, whose keys may be those by which other programs show their own.
+func (l *line) withoutOfferedSnapshot(g *group) *line {
+	const ofSnapshot = 1<<keySnapshotIndex | 1<<keySnapshotTerm
+	if !l.hasMessage || l.keys&ofSnapshot == 0 || (l.documented|g.shownKeys)&ofSnapshot != 0 {
+		return l
+	}
+	own := *l
+	own.layout = new(*l.layout)
+	own.keys &^= ofSnapshot
+	return &own
+}
+
+// isPreVote reports whether m may belong to a pre-vote that is not marked as one. Once a follower has asked about its next term,
+// any message of an election may.
+func (r *stateReader) isPreVote(m *spec.Message) bool {
+	asker := m.From
+	switch m.Type {
+	case spec.RequestVoteResponse:
+		asker = m.To
+	case spec.RequestVoteRequest:
+	default:
+		return false
+	}
+	state := &r.g.server(asker).State
+	if asker == r.a.Server {
+		state = &r.a.After
+	}
+	refuses := m.Type == spec.RequestVoteResponse && !m.Success // in the voter's own term
+	r.g.hasPreVotes = r.g.hasPreVotes || !refuses && state.Role == spec.Follower && state.CurrentTerm+1 == m.Term
+	return r.g.hasPreVotes
+}
+
+// trimSent removes the values from a leader's request that its state need not agree with.
+func (r *stateReader) trimSent(beside *plain.Beside) {
+	m := &beside.Sent
+	needsMatch := m.Type == spec.HeartbeatRequest                                // the states do not show what a follower has acknowledged
+	awaitsDisk := r.has(keyCommit) && r.a.After.CommitIndex < r.index(keyCommit) // see [stateReader.awaitOwnDisk]
+	if needsMatch || awaitsDisk {
+		m.Has, m.Commit = m.Has&^spec.MsgCommit, 0
+	}
+
+	// A message may write commands in another way than the log does.
+	isAsInLog := func(e spec.Entry) bool {
+		return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.s.created)
+	}
+	r.g.sendsAsLogged = r.g.sendsAsLogged || slices.ContainsFunc(beside.Entries, isAsInLog)
+	for i := range beside.Entries {
+		e := &beside.Entries[i]
+		if e.HasHash = r.g.sendsAsLogged && hasCommand(*e); !e.HasHash || r.has(keyLog) { // that log knows better
+			e.Kind = spec.UnknownEntry
+		}
+	}
+}
+
+func hasCommand(e spec.Entry) bool { return e.HasHash && e.Hash != entry.HashOfNoOps }

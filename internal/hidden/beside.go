@@ -1,0 +1,31 @@
+package hidden
+
+// Beside is what the line of an action shows beside the whole state of its server.
+type Beside[Message, Entry any] struct {
+	Received, Sent Message // the type of either may be none
+	MayPrecedeSend bool    // the state may be from before the step, so that it says nothing about Sent
+	IsWholeStep    bool    // the previous state of the server is from before Received, and this one has all its effects
+
+	Entries []Entry // those of a request that is sent, or the one of Step
+	Step    uint8   // the spec.Kind of a step that is about one entry, such as Apply; otherwise 0
+	Applied uint64  // before an Apply, the state machine has had at most this index
+}
+
+// OfState is the part of an action that points to its [Beside].
+type OfState[Message, Entry any] struct{ beside *Beside[Message, Entry] }
+
+func (s *OfState[Message, Entry]) ofState() *OfState[Message, Entry] { return s }
+
+type state[Message, Entry any] interface {
+	ofState() *OfState[Message, Entry]
+}
+
+// SetBeside gives the action of a state the rest of its line. That must not change after the line, since a replay may keep the action.
+func SetBeside[Message, Entry any](a state[Message, Entry], b *Beside[Message, Entry]) {
+	a.ofState().beside = b
+}
+
+// BesideOf returns it, or nil.
+func BesideOf[Message, Entry any](a state[Message, Entry]) *Beside[Message, Entry] {
+	return a.ofState().beside
+}

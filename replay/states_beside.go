@@ -1,0 +1,15 @@
+package replay
+
+import (
+	"github.com/tracecheck/tracecheck/internal/hidden"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// checkMessagesOfState matches the two ends of the messages that stand beside a state, as unsent.go and answers.go do for events.
+func (l *lines) checkMessagesOfState(a *spec.Action, beside *hidden.Beside[spec.Message, spec.Entry]) {
+	for _, end := range [...]spec.Action{{Kind: spec.Receive, Message: beside.Received}, {Kind: spec.Send, Message: beside.Sent}} {
+		end.Server, end.Ref, end.Flags = a.Server, a.Ref, a.Flags
+		l.followSends(&end)
+		l.checkAnswer(&end)
+	}
+}
