@@ -4,7 +4,8 @@ import "github.com/tracecheck/tracecheck/internal/hidden"
 
 // The line of a state may also show the request that its step has received, and the message that it has sent. This file judges that
 // message by the usual guards, once the state has been replayed. The message explains no state and counts towards no majority, so a
-// state that is wrong without it stays wrong. The exception is a commit index that falls, which only a request can explain.
+// state that is wrong without it stays wrong. The exception is a commit index that falls, which only a request can explain. An entry that
+// the step creates, applies or tells a client about is judged likewise.
 
 // receiveBeside takes the request of a leader beside the state a, while s still is as its previous state has left it. It reports whether
 // s has accepted one.

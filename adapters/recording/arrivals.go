@@ -30,13 +30,21 @@ type majority struct {
 
 func (m majority) about() string { return fmt.Sprint("answers for line ", m.line) }
 
+func (a *arrivals) isOf(term uint64) bool { return a.term == term && term != 0 }
+
+func (r *stateReader) beginArrivals() {
+	if now := &r.a.After; r.a.Kind == spec.Timeout {
+		r.s.arrivals = arrivals{term: now.CurrentTerm, inherited: now.LastIndex, match: map[spec.ID]uint64{}}
+	}
+}
+
 // followArrival counts the answer m, if a message is one. It takes the answer out of the line unless its send must have had a line too.
 func (r *stateReader) followArrival(m *spec.Message, line spec.Ref) {
 	if m.Type != spec.RequestVoteResponse && m.Type != spec.AppendEntriesResponse {
 		return
 	}
 	got := &r.s.arrivals
-	if m.Success && m.Term == got.term && got.match != nil {
+	if m.Success && got.isOf(m.Term) {
 		got.add(m)
 	}
 	if m.Success && r.a.After == r.s.State { // a program that logs this one logs all
@@ -67,7 +75,7 @@ func (r *stateReader) isUnstored(m *spec.Message) bool {
 	if m.Type == spec.RequestVoteResponse {
 		return !(&effect{term: m.Term, vote: m.To}).isIn(sender.disk)
 	}
-	return m.Match > r.s.CommitIndex && !(&effect{reaches: m.Match}).isIn(sender.disk)
+	return m.Match > max(r.s.CommitIndex, sender.CommitIndex) && !(&effect{reaches: m.Match}).isIn(sender.disk)
 }
 
 func (a *arrivals) add(m *spec.Message) {
@@ -85,9 +93,7 @@ func (a *arrivals) add(m *spec.Message) {
 func (r *stateReader) countArrivals(rec *ingest.Record) {
 	got, now := &r.s.arrivals, &r.a.After
 	switch {
-	case r.a.Kind == spec.Timeout:
-		*got = arrivals{term: now.CurrentTerm, inherited: now.LastIndex, match: map[spec.ID]uint64{}}
-	case now.Role != spec.Leader, now.CurrentTerm != got.term, r.g.hasObservers:
+	case now.Role != spec.Leader, !got.isOf(now.CurrentTerm), r.g.hasObservers:
 	case r.a.Kind == spec.BecomeLeader:
 		r.g.winsInTime = r.g.winsInTime || got.granted.Len() > 0 && !r.lacksArrivals(majority{of: spec.RequestVoteResponse})
 		r.requireArrivals(majority{spec.RequestVoteResponse, 0, rec.Ref}, "wins term", now.CurrentTerm)

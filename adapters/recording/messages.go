@@ -27,6 +27,7 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 }
 
 func (r *stateReader) followActionOfWholeRun(rec *ingest.Record) {
+	r.beginArrivals()
 	beside := r.readMessages(rec)
 	hasEffect := r.followEffect(rec, beside)
 	r.countArrivals(rec)
@@ -82,23 +83,28 @@ func (l *line) withoutOfferedSnapshot(g *group) *line {
 	return &own
 }
 
-// isPreVote reports whether m may belong to a pre-vote that is not marked as one. Once a follower has asked about its next term,
-// any message of an election may.
+// isPreVote reports whether m may belong to a pre-vote that is not marked as one. Once a line has shown such a pre-vote, any message of an
+// election may.
 func (r *stateReader) isPreVote(m *spec.Message) bool {
 	asker := m.From
-	switch m.Type {
-	case spec.RequestVoteResponse:
+	switch {
+	case m.Type == spec.RequestVoteResponse && !m.Success: // it may have the voter's own term
+		return r.g.hasPreVotes
+	case m.Type == spec.RequestVoteResponse:
 		asker = m.To
-	case spec.RequestVoteRequest:
-	default:
+	case m.Type != spec.RequestVoteRequest:
 		return false
 	}
-	state := &r.g.server(asker).State
+	s := r.g.server(asker)
+	state := &s.State
 	if asker == r.a.Server {
 		state = &r.a.After
 	}
-	refuses := m.Type == spec.RequestVoteResponse && !m.Success // in the voter's own term
-	r.g.hasPreVotes = r.g.hasPreVotes || !refuses && state.Role == spec.Follower && state.CurrentTerm+1 == m.Term
+	campaigns := state.Role >= spec.Candidate && s.arrivals.isOf(state.CurrentTerm) // some programs change the role for a pre-vote
+	hasStood := func(s *server) bool { return s.hasStood }
+	isBeforeAnyElection := asker == r.a.Server && state.Role < spec.Candidate && !slices.ContainsFunc(r.g.servers, hasStood) // some ask in their own term
+	asksAhead := state.CurrentTerm+1 == m.Term
+	r.g.hasPreVotes = r.g.hasPreVotes || isBeforeAnyElection || asksAhead && !campaigns
 	return r.g.hasPreVotes
 }
 

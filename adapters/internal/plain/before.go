@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"slices"
+
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -17,13 +19,16 @@ func hasStateBefore(line gjson.Result) bool {
 	return names.CountKeys(line.Get(pathOfBefore), "currentterm", "term", "votedfor", "commitindex") > 0
 }
 
-// takeBefore adds the term, the role, the vote and the commit index in that state, if the server's last line does not explain them.
+// takeBefore adds the values in that state, if the server's last line does not explain them.
 // A Restart may show the state of either process there.
 func (d *decoder) takeBefore() {
 	l, s := d.l, d.s
 	isOfProcess := l.event.Step.Topic() == names.OfProcess
 	if isOfProcess && l.event.Step != names.Stop { // a function may still return after that
 		s.restartedIn = s.term
+	}
+	if d.c.showsBefore = d.c.showsBefore || l.hasBefore; d.c.showsBefore {
+		s.noteEnd()
 	}
 	if !l.hasBefore || !d.isAction() || isOfProcess {
 		return
@@ -44,10 +49,42 @@ func (d *decoder) takeBefore() {
 	if c.CommitIndex <= s.commit {
 		forget(&c, spec.HasCommit)
 	}
+	d.addLogBefore(&c)
 	if c.Has&^spec.HasTerm != 0 || s.changesTerm(&c) {
 		d.record(spec.Observe, c)
 		d.judged = 0 // the other values of the line have yet to reach the machine
 	}
+}
+
+// mostEnds is how often the actions within one function may change the end of the log.
+const mostEnds = 64
+
+// noteEnd remembers where the lines of s have last left its log.
+func (s *server) noteEnd() {
+	if end := (spec.Entry{Index: s.end, Term: s.endTerm}); len(s.ends) == 0 || s.ends[len(s.ends)-1] != end {
+		s.ends = append(s.ends[max(0, len(s.ends)+1-mostEnds):], end)
+	}
+}
+
+// addLogBefore adds the log under "before" to that state c, unless it ends where the log of its server has ended earlier.
+func (d *decoder) addLogBefore(c *spec.State) {
+	whole, before, s := d.l, d.lineBefore(), d.s
+	d.l = &before
+	defer func() { d.l = whole }()
+	shown := d.localState()
+	if before.has(names.Log) {
+		setLastIndex(&shown, d.endOnLine())
+	}
+	isEarlierEnd := func(e spec.Entry) bool { return e.Index == shown.LastIndex }
+	if !has(&shown, spec.HasLastIndex) || !has(c, spec.HasTerm) || slices.ContainsFunc(s.ends[:len(s.ends)-1], isEarlierEnd) {
+		return
+	}
+	c.Has, c.LastIndex, c.LastTerm = c.Has|shown.Has&logEnd, shown.LastIndex, shown.LastTerm
+	d.readLog(c)
+}
+
+func (d *decoder) lineBefore() line {
+	return parse(d.format, gjson.GetBytes(d.rec.Data, pathOfBefore).Raw)
 }
 
 // explainsRole reports whether the lines of s explain the role in that state c, now or earlier in its term.
@@ -66,7 +103,7 @@ func (s *server) explainsRole(c spec.State) bool {
 }
 
 func (d *decoder) valuesBefore() spec.State {
-	whole, before := d.l, parse(d.format, gjson.GetBytes(d.rec.Data, pathOfBefore).Raw)
+	whole, before := d.l, d.lineBefore()
 	d.l = &before
 	c := d.localState()
 	d.l = whole
