@@ -16,7 +16,7 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 	}
 	r := &request{Message: beside.Received, by: m.by}
 	if r.Has&MsgCommit != 0 {
-		s.commit.fall.noteRequest(leastCommit(&r.Message))
+		s.commit.fall.allow(leastCommit(&r.Message))
 	}
 	hasWritten := r.Entries > 0 && a.After.LastIndex == r.LogIndex+r.Entries && a.After.LastIndex != s.logs.lastShown().End
 	accepts = beside.IsWholeStep && (beside.Sent.Success || hasWritten)
@@ -88,9 +88,6 @@ func (s *server) restoreApplied(was Range) { s.applied = was }
 // judgeAnswerOfState is for an answer. asked is its request, if the line shows that too.
 func (m *Machine) judgeAnswerOfState(s *server, send *Action, asked *Message) {
 	msg := &send.Message
-	if msg.Type == AppendEntriesResponse {
-		s.commit.fall.noteAnswer(&send.After)
-	}
 	mayOnlyTellTerm := msg.Type == AppendEntriesResponse && msg.Match == 0              // as etcd-io/raft does to a stale leader
 	hasWaited := msg.Term < s.term.Lo.N && (asked.Type == NoMessage || mayOnlyTellTerm) // for the disk, so the state says nothing about it
 	countsOwnCopy := msg.Type == AppendEntriesResponse && msg.To == s.id

@@ -138,7 +138,7 @@ func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
 		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
 	}
-	if l.isAction && r.group != nil {
+	if r.group != nil && (l.isAction || l.wrapper == "after" && r.group.hasMessages) {
 		conventions.NoteActionName(&r.group.Recording)
 	}
 }

@@ -31,7 +31,8 @@ func (r *reader) followVoters(l *line) {
 
 // parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change.
 func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
-	if r.readsNestedEvents() && r.changesNestedVoters(jsonline.View(rec.Data)) {
+	mayBeNestedEvent := r.readsNestedEvents() || r.first == ofEvent && r.isWholeRun() // without a header, "after.log" selects the reader of events
+	if mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
 		o := nestedFormat.Parse(jsonline.View(rec.Data))
 		if o.Syntax == jsonline.Valid && o.Fields.shape == ofState {
 			r.keepStates()
