@@ -129,3 +129,18 @@ func TestReaderKeysThatNeverRepeatNeedBoundedMemory(t *testing.T) {
 	assert.LessOrEqual(t, len(r.group.layouts), maxCached)
 	assert.LessOrEqual(t, len(r.group.configs), maxCached)
 }
+
+// A disk under "after" makes a line a state, although a native action has had the same keys outside it.
+func TestReaderKeysUnderAfterArePartOfATemplate(t *testing.T) {
+	const line = `{"action":"Restart","server":"a","after":{"role":"follower","term":0,"commitIndex":0,"log":[]%s}}`
+	format := newFormat(plain.Mapping{}, false)
+	shapeWith := func(disk string) shape {
+		o := format.Parse(fmt.Sprintf(line, disk))
+		defer o.Release()
+		return o.Fields.shape
+	}
+	for range 4 {
+		assert.Equal(t, ofAction, shapeWith(""))
+	}
+	assert.Equal(t, ofState, shapeWith(`,"stored":{"term":0}`))
+}
