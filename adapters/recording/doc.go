@@ -13,6 +13,8 @@
 //  4. Less evidence never accuses, and a guess about the lines never makes a fault pass (seq.go, times.go).
 //  5. Files with one clock are one file (files.go), and indexes may count from 0 (numbering.go).
 //
+// In a whole run, the action that a state names is checked too, with its messages (messages.go, effects.go, arrivals.go, clients.go).
+//
 // # Where to begin
 //
 // Read these four files first:

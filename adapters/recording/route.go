@@ -16,7 +16,7 @@ import (
 // This file decides which reader gets a line. The keys of a line give its shape (line.go), but two shapes overlap with that of an event:
 // {"action":"Restart","server":"a"} is a native action too, and a state may have the label "Timeout". Those lines are events if
 // another line of their input can be nothing else. But a recording may note the message behind a state, and the reader of events knows
-// nothing of disks. So the states of an input stay states if one of its first lines fits only a recording.
+// nothing of disks. So the states of an input stay states if one of its first lines fits only a recording; messages.go then reads the rest.
 
 // shapeOf returns which reader gets a line, given what the user has declared and what the trace has had.
 func (r *reader) shapeOf(l *line) shape {
