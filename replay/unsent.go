@@ -100,6 +100,9 @@ func (l *lines) followTransit(t *transit, term uint64) {
 		b.isWhole = m.Has&spec.MsgTerm != 0 // otherwise it may be any message
 		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
 		b.add(key)
+		if m.To == m.From { // a broadcast
+			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool { return isRequest && r.Type == m.Type && r.From == m.From && r.Term == m.Term })
+		}
 		b.held[m.From] = max(b.held[m.From], m.Match, m.LogIndex+m.Entries)
 		if isRequest {
 			b.add(m.Fingerprint())

@@ -1,6 +1,9 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/hidden"
+import (
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
 
 // The line of a state may also show the request that its step has received, and the message that it has sent. This file judges that
 // message by the usual guards, once the state has been replayed. The message explains no state and counts towards no majority, so a
@@ -15,7 +18,7 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 		return false
 	}
 	r := &request{Message: beside.Received, by: m.by}
-	if r.Has&MsgCommit != 0 {
+	if r.Has&MsgCommit != 0 && conventions.NamesActions(&m.Group.Recording) { // mere states need commitMayFall
 		s.commit.fall.allow(leastCommit(&r.Message))
 	}
 	hasWritten := r.Entries > 0 && a.After.LastIndex == r.LogIndex+r.Entries && a.After.LastIndex != s.logs.lastShown().End
@@ -66,19 +69,22 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	case step.Kind == ClientRequest: // the state has had that step, without the command
 		m.checkHoldsContents(s, &step.Entries[0])
 	case step.Kind != Observe:
-		m.judgeEntryOfState(s, step, beside.Applied)
+		m.judgeEntryOfState(s, step, beside.LeastApplied, beside.Applied)
 	}
 	m.action, m.by = a, byState
 }
 
-// judgeEntryOfState is for Apply, Acknowledge and Read. applied is the most that s has applied before.
-func (m *Machine) judgeEntryOfState(s *server, step *Action, applied uint64) {
+// judgeEntryOfState is for Apply, Acknowledge and Read. most bounds what s has applied before. least is that index if the step
+// does not go beyond it, and otherwise 0.
+func (m *Machine) judgeEntryOfState(s *server, step *Action, least, most uint64) {
 	step.Index, step.Term, step.HashedApart = step.Entries[0].Index, step.Entries[0].Term, true
 	defer s.restoreApplied(s.applied) // lastApplied may have run ahead of the lines of the applied entries
 	if step.Kind == Apply {
-		s.applied.between(0, applied, m.by)
+		s.applied.between(0, most, m.by)
 		m.checkSkippedCommand(s, step.Index-1, ApplyInOrder, "applies entry %d")
-		s.applied.forget()
+		if s.applied.forget(); least > 0 {
+			s.applied.between(least, least, m.by)
+		}
 	}
 	m.next(s, step.Kind, &step.After)
 }

@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // This file checks recorded states that also show the server's disk; see [Action.Stored]. With asynchronous writes, the disk lags
 // behind the memory. Only what is on the disk counts towards a majority, and a restart must keep it.
 //
@@ -15,6 +17,8 @@ type shownDisk struct {
 	State    // in its last state; zero if that shows nothing
 	by       Mark
 	lastVote ballot // the last vote that any state has shown as stored
+
+	unstored []ballot // the votes for others that the server has had only in memory
 }
 
 func (d *shownDisk) show(disk *State, by Mark) { d.State, d.by = *disk, by }
@@ -57,6 +61,27 @@ func (m *Machine) finishDisk(s *server) {
 	m.storeVote(s, &s.stored.State)
 	if s.stored.VotedFor != Nil {
 		m.handleRequestVoteResponse(m.server(s.stored.VotedFor), s.id, s.stored.CurrentTerm)
+	}
+}
+
+// countOvertakenVotes delivers the votes of s whose write was joined with that of a later term. With that term on its disk, s cannot vote in theirs again.
+func (m *Machine) countOvertakenVotes(s *server, a *Action) {
+	now := ballot{term: a.After.CurrentTerm, candidate: a.After.VotedFor}
+	for _, vote := range s.stored.unstored {
+		if vote.term < min(now.term, s.stored.CurrentTerm) && a.Kind != Restart {
+			m.noteDurableVote(s, vote.term, vote.candidate)
+			m.handleRequestVoteResponse(m.server(vote.candidate), s.id, vote.term)
+		}
+	}
+	isUnstored := now.candidate != Nil && now.candidate != s.id && !s.hasStoredVote(now.term, now.candidate)
+	s.stored.followUnstored(now, isUnstored, a.Kind == Restart)
+}
+
+// followUnstored takes the vote of a state, and drops those that the disk has passed or the server has lost.
+func (d *shownDisk) followUnstored(now ballot, isUnstored, restarts bool) {
+	d.unstored = slices.DeleteFunc(d.unstored, func(vote ballot) bool { return restarts || vote.term < d.CurrentTerm || vote.term >= now.term })
+	if isUnstored {
+		d.unstored = append(d.unstored, now)
 	}
 }
 

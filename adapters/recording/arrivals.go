@@ -26,6 +26,8 @@ type majority struct {
 	of    spec.MessageType
 	index uint64   // of a commit
 	line  spec.Ref // of that step
+
+	logEnd uint64 // on that line; an answer about a later entry has not been there
 }
 
 func (m majority) about() string { return fmt.Sprint("answers for line ", m.line) }
@@ -47,10 +49,11 @@ func (r *stateReader) followArrival(m *spec.Message, line spec.Ref) {
 	if m.Success && got.isOf(m.Term) {
 		got.add(m)
 	}
-	if m.Success && r.a.After == r.s.State { // a program that logs this one logs all
+	if (m.Success || m.Type == spec.RequestVoteResponse) && r.a.After == r.s.State { // a program that logs this one logs all
 		r.g.logsArrivals[m.Type] = true
 	}
 	mayBeLate := got.lacking.of != spec.RequestVoteResponse || !r.g.winsInTime // a handler may write its line as it returns
+	mayBeLate = mayBeLate && m.Match <= got.lacking.logEnd
 	if got.lacking.line != 0 && mayBeLate && !r.lacksArrivals(got.lacking) {
 		conventions.Settle(&r.g.Recording, got.lacking.about())
 	}
@@ -96,9 +99,9 @@ func (r *stateReader) countArrivals(rec *ingest.Record) {
 	case now.Role != spec.Leader, !got.isOf(now.CurrentTerm), r.g.hasObservers:
 	case r.a.Kind == spec.BecomeLeader:
 		r.g.winsInTime = r.g.winsInTime || got.granted.Len() > 0 && !r.lacksArrivals(majority{of: spec.RequestVoteResponse})
-		r.requireArrivals(majority{spec.RequestVoteResponse, 0, rec.Ref}, "wins term", now.CurrentTerm)
+		r.requireArrivals(majority{spec.RequestVoteResponse, 0, rec.Ref, now.LastIndex}, "wins term", now.CurrentTerm)
 	case now.CommitIndex > r.g.highestCommit && !r.g.Conventions.Holds(conventions.CommitQuorum):
-		r.requireArrivals(majority{spec.AppendEntriesResponse, max(now.CommitIndex, got.inherited+1), rec.Ref}, "commits entry", r.numbers[keyCommit])
+		r.requireArrivals(majority{spec.AppendEntriesResponse, max(now.CommitIndex, got.inherited+1), rec.Ref, now.LastIndex}, "commits entry", r.numbers[keyCommit])
 	}
 	r.g.highestCommit = max(r.g.highestCommit, now.CommitIndex)
 }

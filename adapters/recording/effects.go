@@ -58,7 +58,7 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 	t, isAnswer := r.g.timingOf(want.action), beside.Sent.Success
 	hasEffect := want.isIn(&r.a.After)
 	isNew := !wasOwed && r.isNewEffect(want) // otherwise it may be that of an earlier step
-	t.isOnLine = t.isOnLine || isNew && want.action != sendsEntries
+	t.isOnLine = t.isOnLine || (isNew || r.line.wrapper == "after") && want.action != sendsEntries
 	switch {
 	case hasEffect && !(isNew && t.isOnLine && t.isOnNextLine):
 	case hasEffect:
@@ -126,6 +126,9 @@ func (r *stateReader) effectOfLine(beside *plain.Beside) effect {
 		return effect{action: "first Timeout", term: now.CurrentTerm + 1} // some programs change the role before the term
 	}
 	mayBeginPreVote := name == "Timeout" && (now.CurrentTerm == r.s.CurrentTerm || r.s.Has == 0)
+	if mayBeginPreVote && now.Role == spec.Follower {
+		r.s.preVoteFor = now.CurrentTerm + 1
+	}
 	if notRoles, changesRole := effectsOnRole[name]; changesRole && !mayBeginPreVote {
 		return effect{action: strings.Clone(name), notRoles: notRoles}
 	}

@@ -2,8 +2,10 @@ package recording
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -20,10 +22,23 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 	if r.g.WholeRun {
 		r.followActionOfWholeRun(rec)
 	}
-	hasMore := r.hasEntry || r.hasMessage || r.isAction && slices.ContainsFunc(r.labels[:], namesMessage)
+	hasMore := r.hasEntry || r.hasMessage || r.isAction && r.stepOf(r.onlyLabel()).Topic() == names.RaftMessage
 	if hasMore && hidden.BesideOf(r.a) == nil {
 		conventions.NoteUnreadMessage(&r.g.Recording)
 	}
+}
+
+// stepOf returns the step that a label names. That search is slow, so it keeps the results.
+func (r *reader) stepOf(label string) names.Step {
+	step, isKnown := r.labelledSteps[label]
+	if !isKnown {
+		if r.labelledSteps == nil || len(r.labelledSteps) == maxCached {
+			r.labelledSteps = make(map[string]names.Step)
+		}
+		step = names.EventOf(label).Step
+		r.labelledSteps[strings.Clone(label)] = step
+	}
+	return step
 }
 
 func (r *stateReader) followActionOfWholeRun(rec *ingest.Record) {
@@ -102,9 +117,10 @@ func (r *stateReader) isPreVote(m *spec.Message) bool {
 	}
 	campaigns := state.Role >= spec.Candidate && s.arrivals.isOf(state.CurrentTerm) // some programs change the role for a pre-vote
 	hasStood := func(s *server) bool { return s.hasStood }
-	isBeforeAnyElection := asker == r.a.Server && state.Role < spec.Candidate && !slices.ContainsFunc(r.g.servers, hasStood) // some ask in their own term
+	hasTimedOut := s.preVoteFor == state.CurrentTerm+1
+	asksInOwnTerm := asker == r.a.Server && state.Role < spec.Candidate && (hasTimedOut || !slices.ContainsFunc(r.g.servers, hasStood))
 	asksAhead := state.CurrentTerm+1 == m.Term
-	r.g.hasPreVotes = r.g.hasPreVotes || isBeforeAnyElection || asksAhead && !campaigns
+	r.g.hasPreVotes = r.g.hasPreVotes || asksInOwnTerm || asksAhead && !campaigns
 	return r.g.hasPreVotes
 }
 
@@ -119,7 +135,7 @@ func (r *stateReader) trimSent(beside *plain.Beside) {
 
 	// A message may write commands in another way than the log does.
 	isAsInLog := func(e spec.Entry) bool {
-		return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.s.created)
+		return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.s.created.Hash)
 	}
 	r.g.sendsAsLogged = r.g.sendsAsLogged || slices.ContainsFunc(beside.Entries, isAsInLog)
 	for i := range beside.Entries {

@@ -108,7 +108,7 @@ var nativeAmongEvents = adapters.Mistake{
 // followWrappers takes one of the first lines. If events have their states under some key, a line with an unknown event has too.
 func (o *opening) followWrappers(l *line, text []byte) {
 	switch {
-	case l.shape == ofState && l.wrapper != "":
+	case l.shape == ofState && l.wrapper != "" && (l.keys&ofDisk == 0 || l.wrapper == "after"): // only "after" may omit what has not changed
 		o.stateWrapper = l.wrapper
 	case l.shape == ofEvent && o.eventWrapper == "" && o.events < openingStates:
 		o.events++

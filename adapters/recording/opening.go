@@ -27,6 +27,7 @@ type opening struct {
 	hasContradiction   bool   // one lacks the effect of its answer or its election: it precedes its step, or only its message shows a fault
 	lacksEffect        bool   // likewise for an action without a message, such as VoteAccepted or BecomeLeader
 	isWholeRun         bool   // by a header, which the reader may have yet to reach
+	hasDisks           bool   // one has had "stored"
 	hasExactTimeout    bool   // one has shown its candidate, or is marked as a pre-vote
 	hasStayedFollower  bool   // one has left a follower, so a grant may be that of a pre-vote
 	eventWrapper       string // the key under which an event has had its state
@@ -56,16 +57,19 @@ func (r *reader) survey(l *line, text []byte) {
 	if !o.isOpen || l.shape != ofState {
 		return
 	}
-	needsStates := l.keys&ofDisk != 0 // as events, a lagging disk would be accused
+	o.hasDisks = o.hasDisks || l.keys&ofDisk != 0
 	if l.hasOnlyLabel("Timeout") {
 		isExact := l.role > spec.Follower || gjson.GetBytes(text, "preVote").Bool()
 		o.hasExactTimeout, o.hasFollowerTimeout = o.hasExactTimeout || isExact, o.hasFollowerTimeout || !isExact && l.hasOwnTerm
 	}
 	lacksCandidate, precedesElection := o.followElections(l)
 	switch {
-	case needsStates, len(o.lines) == openingStates:
+	case len(o.lines) == openingStates:
 		*o = opening{}
-	case precedesElection && o.isWholeRun, r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
+	case precedesElection && o.isWholeRun:
+		o.hasContradiction = true
+	case o.hasDisks: // as events, a lagging disk would be accused
+	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
 	case o.isWholeRun && l.hasTermOfState() && !o.hasStayedFollower && l.hasOnlyLabel("HandleRequestVoteRequest") && r.events.LacksVote(text):
 		o.hasContradiction = true

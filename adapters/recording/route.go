@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -26,7 +27,7 @@ func (r *reader) shapeOf(l *line) shape {
 	case r.in.Headers.Common.IsKRaft, l.shape == ofAction && (r.first == ofEvent || r.readsNestedEvents()):
 		return ofEvent
 	case l.shape == ofState && r.keepsStates && r.hasHeader():
-	case (r.isEvent(l) || r.areEvents[l.shape]) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
+	case (r.isEvent(l) || r.areEvents[l.shape] || l.shape == ofAction && r.hasStatesOfActions()) && !r.seen[ofAction]: // among native actions, a flat key is a mistake
 		return ofEvent
 	case l.shape == ofCall: // a call needs no header, and may stand among actions
 	case l.shape == ofState && !r.hasHeader(): // without a header, it is the program's own JSON
@@ -36,6 +37,11 @@ func (r *reader) shapeOf(l *line) shape {
 		return ofOther
 	}
 	return l.shape
+}
+
+// hasStatesOfActions reports whether the states so far have been events in all but their reader.
+func (r *reader) hasStatesOfActions() bool {
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return g != nil && g.hasMessages && conventions.NamesActions(&g.Recording) })
 }
 
 // isEvent reports whether a line shows that those of its shape are events. The reader of states would drop the entry of an action, and miss the

@@ -42,7 +42,13 @@ func (p *parser) locateWrapped(object gjson.Result) {
 		p.leaves[i].meaning = new(*f.meaning)
 		p.leaves[i].path = prefix + f.path
 	}
+	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
+	for i, f := range p.leaves {
+		if isVariable := f.rank != 0 && f.key != keyServer && (ofBasicState | ofLog).has(f.key); p.hasStateAfter && i >= inner && isVariable {
+			p.leaves[i].meaning = &meaning{path: f.path} // beside "after", it is the message's
+		}
+	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
 	p.locate()
 

@@ -21,7 +21,7 @@ func TestDecodedMessagesBesideStates(t *testing.T) {
 {"action":"AdvanceCommitIndex","server":"a","role":"leader","term":1,"votedFor":"a","commitIndex":1,"lastLogIndex":1,"lastLogTerm":1}
 {"action":"HandleAppendEntriesRequest","server":"b",FOLLOWER,"commitIndex":1,"leaderCommit":1}
 `
-	const follower = `"role":"follower","term":1,"votedFor":"a","lastLogIndex":1,"lastLogTerm":1,` +
+	const follower = `"role":"follower","currentTerm":1,"votedFor":"a","lastLogIndex":1,"lastLogTerm":1,"stored":{"term":1,"votedFor":"a"},` +
 		`"from":"a","messageTerm":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"success":true,"matchIndex":1`
 	statuses := func(lastLine string) []int {
 		path := filepath.Join(t.TempDir(), "trace.ndjson")
@@ -33,6 +33,6 @@ func TestDecodedMessagesBesideStates(t *testing.T) {
 		return []int{direct, afterDecode}
 	}
 	assert.Equal(t, []int{0, 0}, statuses(`{"action":"HandleAppendEntriesRequest","server":"b",FOLLOWER,"commitIndex":0,"leaderCommit":0}`))
-	assert.Equal(t, []int{1, 4}, statuses(`{"action":"RequestVote","server":"b","role":"follower","term":1,"votedFor":"a","commitIndex":1,`+
+	assert.Equal(t, []int{1, 4}, statuses(`{"action":"RequestVote","server":"b","role":"follower","term":1,"stored":{"term":1,"votedFor":"a"},"votedFor":"a","commitIndex":1,`+
 		`"lastLogIndex":1,"lastLogTerm":1,"to":"a","messageTerm":1,"candidateLastIndex":1,"candidateLastTerm":1}`))
 }

@@ -8,7 +8,8 @@ type Beside[Message, Entry any] struct {
 
 	Entries []Entry // those of a request that is sent, or the one of Step
 	Step    uint8   // the spec.Kind of a step that is about one entry, such as Apply; otherwise 0
-	Applied uint64  // before an Apply, the state machine has had at most this index
+
+	LeastApplied, Applied uint64 // before an Apply, the last index of the state machine has been between these
 }
 
 // OfState is the part of an action that points to its [Beside].

@@ -49,7 +49,9 @@ func (d *decoder) takeBefore() {
 	if c.CommitIndex <= s.commit {
 		forget(&c, spec.HasCommit)
 	}
-	d.addLogBefore(&c)
+	if !d.c.Apart { // there it would hide the message of the line from the merge
+		d.addLogBefore(&c)
+	}
 	if c.Has&^spec.HasTerm != 0 || s.changesTerm(&c) {
 		d.record(spec.Observe, c)
 		d.judged = 0 // the other values of the line have yet to reach the machine

@@ -73,7 +73,11 @@ func (d *decoder) entryBeside() *Beside {
 		e.Hash = d.hashAsState(l)
 	}
 	e.Index = d.position(names.Index)
-	return &Beside{Step: uint8(step), Entries: []spec.Entry{e}}
+	beside := &Beside{Step: uint8(step), Entries: []spec.Entry{e}}
+	if l.hasAny(names.FirstIndex, names.Count, names.Entries) { // a batch
+		beside.Applied = spec.Any
+	}
+	return beside
 }
 
 // messagesBeside returns the messages of the current line, whose state has some term. It returns nil if their direction or their peer is open.
