@@ -101,7 +101,9 @@ func (l *lines) followTransit(t *transit, term uint64) {
 		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
 		b.add(key)
 		if m.To == m.From { // a broadcast
-			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool { return isRequest && r.Type == m.Type && r.From == m.From && r.Term == m.Term })
+			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool {
+				return isRequest && r.Type == m.Type && r.From == m.From && r.Term == m.Term
+			})
 		}
 		b.held[m.From] = max(b.held[m.From], m.Match, m.LogIndex+m.Entries)
 		if isRequest {

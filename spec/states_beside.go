@@ -1,9 +1,6 @@
 package spec
 
-import (
-	"github.com/tracecheck/tracecheck/internal/conventions"
-	"github.com/tracecheck/tracecheck/internal/hidden"
-)
+import "github.com/tracecheck/tracecheck/internal/hidden"
 
 // The line of a state may also show the request that its step has received, and the message that it has sent. This file judges that
 // message by the usual guards, once the state has been replayed. The message explains no state and counts towards no majority, so a
@@ -18,7 +15,7 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 		return false
 	}
 	r := &request{Message: beside.Received, by: m.by}
-	if r.Has&MsgCommit != 0 && conventions.NamesActions(&m.Group.Recording) { // mere states need commitMayFall
+	if r.Has&MsgCommit != 0 {
 		s.commit.fall.allow(leastCommit(&r.Message))
 	}
 	hasWritten := r.Entries > 0 && a.After.LastIndex == r.LogIndex+r.Entries && a.After.LastIndex != s.logs.lastShown().End

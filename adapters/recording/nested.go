@@ -72,13 +72,17 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 		return
 	}
 	isMessageRead := line.Get("message.from").Exists() || line.Get("message.to").Exists()
-	if !r.isWholeRun() || !isNestedEvent(line) || isMessageRead {
+	if !r.isWholeRun() || !isNested(line) || !hasSignOfEvent(line) || isMessageRead {
 		return
+	}
+	advice := "pass -a json"
+	if !line.Get("after").Exists() { // as events, the states under "before" would leave many effects unchecked
+		advice = `add the state under "after"`
 	}
 	a.Flags |= spec.LinesLost
 	out.Mistakes = []adapters.Mistake{{
 		Rule: adapters.UnknownKey, About: "nested event",
-		Text: `this line has the keys of an event, among native actions; pass -a json, or write its message under "message", with "term"`,
+		Text: `this line has the keys of an event, among native actions; ` + advice + `, or write its message under "message", with "term"`,
 	}}
 }
 

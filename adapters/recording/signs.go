@@ -12,9 +12,14 @@ import (
 
 // This file has the signs by which nested.go tells an event from a native action, if both may have their state under "after".
 
-// isNestedEvent reports whether a line has a state under "after", and an action or a message that only events have.
+// isNestedEvent reports whether a line has a state under "after", and a sign of an event.
 func isNestedEvent(line gjson.Result) bool {
-	if !line.Get("after").IsObject() || line.Get("message.term").Exists() {
+	return line.Get("after").IsObject() && hasSignOfEvent(line)
+}
+
+// hasSignOfEvent reports whether a line has an action or a message that only events have.
+func hasSignOfEvent(line gjson.Result) bool {
+	if line.Get("message.term").Exists() {
 		return false
 	}
 	hasTerm := func(object gjson.Result) bool { return names.CountKeys(object, "messageterm", "mterm") > 0 }
