@@ -35,7 +35,8 @@ type kindOfSend struct {
 
 type receipt struct {
 	spec.Message
-	at spec.Ref
+	at        spec.Ref
+	broadcast uint64 // the fingerprint of a send to all that would explain it; 0 if none would
 
 	needsRefusal bool // it is a yes, and counts as unsent only if its sender has logged refusals alone in that term
 }
@@ -100,16 +101,14 @@ func (l *lines) followTransit(t *transit, term uint64) {
 		b.isWhole = m.Has&spec.MsgTerm != 0 // otherwise it may be any message
 		*kind = kindOfSend{hasLines: true, varies: kind.varies || kind.hasLines && kind.fields != m.Has, fields: m.Has}
 		b.add(key)
-		if m.To == m.From { // a broadcast
-			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool {
-				return isRequest && r.Type == m.Type && r.From == m.From && r.Term == m.Term
-			})
-		}
 		b.held[m.From] = max(b.held[m.From], m.Match, m.LogIndex+m.Entries)
 		if isRequest {
 			b.add(m.Fingerprint())
 		} else {
 			b.add(outcome(&m, m.Success))
+		}
+		if m.To == m.From {
+			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool { return r.broadcast != 0 && b.sent.has(r.broadcast) })
 		}
 		return
 	}
@@ -136,7 +135,7 @@ func (l *lines) followTransit(t *transit, term uint64) {
 		return
 	}
 	if kind.hasLines && !b.sent.has(key) && !b.sent.has(broadcast) {
-		b.await(key, receipt{Message: m, at: at})
+		b.await(key, receipt{Message: m, at: at, broadcast: broadcast})
 	}
 	if l.hasEffect(&m) && !b.sent.has(outcome(&m, true)) {
 		b.await(outcome(&m, true), receipt{Message: m, at: at, needsRefusal: true})

@@ -52,7 +52,7 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	if beside.Sent.Type != NoMessage {
 		step.Kind = Send
 	}
-	if step.Kind == Apply && !step.Entries[0].HasHash {
+	if step.Kind == Apply && !step.Entries[0].HasHash && !beside.IsBatch {
 		hidden.SetBasis(step, hidden.LastOfBatch)
 	}
 	byState := m.by
@@ -66,21 +66,20 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	case step.Kind == ClientRequest: // the state has had that step, without the command
 		m.checkHoldsContents(s, &step.Entries[0])
 	case step.Kind != Observe:
-		m.judgeEntryOfState(s, step, beside.LeastApplied, beside.Applied)
+		m.judgeEntryOfState(s, step, beside)
 	}
 	m.action, m.by = a, byState
 }
 
-// judgeEntryOfState is for Apply, Acknowledge and Read. most bounds what s has applied before. least is that index if the step
-// does not go beyond it, and otherwise 0.
-func (m *Machine) judgeEntryOfState(s *server, step *Action, least, most uint64) {
-	step.Index, step.Term, step.HashedApart = step.Entries[0].Index, step.Entries[0].Term, true
+// judgeEntryOfState is for Apply, Acknowledge and Read.
+func (m *Machine) judgeEntryOfState(s *server, step *Action, beside *hidden.Beside[Message, Entry]) {
+	step.Index, step.Term, step.HashedApart = step.Entries[0].Index, step.Entries[0].Term, !beside.IsAsLogged
 	defer s.restoreApplied(s.applied) // lastApplied may have run ahead of the lines of the applied entries
 	if step.Kind == Apply {
-		s.applied.between(0, most, m.by)
-		m.checkSkippedCommand(s, step.Index-1, ApplyInOrder, "applies entry %d")
-		if s.applied.forget(); least > 0 {
-			s.applied.between(least, least, m.by)
+		s.applied.between(0, beside.Applied, m.by)
+		m.checkSkippedCommand(s, max(beside.FirstApplied, 1)-1, ApplyInOrder, "applies entry %d")
+		if s.applied.forget(); beside.LeastApplied > 0 { // the step does not go beyond that index
+			s.applied.between(beside.LeastApplied, beside.LeastApplied, m.by)
 		}
 	}
 	m.next(s, step.Kind, &step.After)

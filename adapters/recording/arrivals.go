@@ -49,7 +49,7 @@ func (r *stateReader) followArrival(m *spec.Message, line spec.Ref) {
 	if m.Success && got.isOf(m.Term) {
 		got.add(m)
 	}
-	if (m.Success || m.Type == spec.RequestVoteResponse) && r.a.After == r.s.State { // a program that logs this one logs all
+	if r.a.After == r.s.State { // a program that logs this one logs all
 		r.g.logsArrivals[m.Type] = true
 	}
 	mayBeLate := got.lacking.of != spec.RequestVoteResponse || !r.g.winsInTime // a handler may write its line as it returns

@@ -3,6 +3,7 @@ package recording
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
@@ -14,14 +15,20 @@ import (
 
 // In a whole run of actions, a state may stand beside the entry that its step creates, applies, or tells a client about.
 
-// applies is what the lines of a server's Apply have shown since it has last started, or may have applied an entry without one.
-type applies struct{ first, last uint64 }
+// applies is what the lines of a server's Apply have shown since it has last started.
+type applies struct {
+	first, last uint64
+	unshown     uint64  // it may have reached this index without such a line
+	time        float64 // of the last one; see [clock.instant]
+	isInCopies  bool    // the line after that has been sent again
+}
 
 // readEntryOfAction gives the state that entry.
 func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
-	earlier := r.s.applies
-	if earlier.last != 0 && (r.hasOnlyLabel("Apply") || r.mayApplyElsewhere()) {
-		r.s.applies = applies{}
+	if now, seen := &r.a.After, &r.s.applies; r.a.Kind == spec.Restart {
+		*seen = applies{}
+	} else if (r.g.hasMessages || r.isAction) && r.mayApplyElsewhere() {
+		seen.unshown = max(seen.unshown, r.g.highestCommit, now.CommitIndex)
 	}
 	if !r.hasEntry && !r.createsEntry || !r.isAction && !r.g.hasMessages { // otherwise its label is a program's own
 		return
@@ -34,23 +41,23 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	case step == spec.ClientRequest:
 		r.showCreated(rec, beside)
 	case step == spec.Apply:
-		r.showApplied(rec, beside, earlier)
+		r.showApplied(rec, beside)
 	case r.role == spec.Leader, conventions.NamesActions(&r.g.Recording): // a follower's label may be about its copy
 		hidden.SetBeside(r.a, beside)
 	}
 }
 
-// mayApplyElsewhere reports whether the step of a line may move the state machine without an Apply.
+// mayApplyElsewhere reports whether the step of a line may move the state machine without showing the index.
 func (r *stateReader) mayApplyElsewhere() bool {
-	if r.a.Kind == spec.Restart || r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != r.s.Config {
+	if r.hasOnlyLabel("Apply") && !r.hasEntry || r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != r.s.Config {
 		return true
 	}
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
 	if showsSnapshots || r.role == spec.Leader {
 		return false
 	}
-	step := r.stepOf(r.onlyLabel())
-	return step.Topic() <= names.OfState || step == names.Snapshot || step == names.InstallSnapshot
+	e := r.eventOf(r.onlyLabel())
+	return e.Certainty != names.Stated || slices.Contains([]names.Step{names.Observe, names.Snapshot, names.InstallSnapshot}, e.Step)
 }
 
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
@@ -67,23 +74,29 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	if !r.g.hasConfigs { // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
-	r.s.created = *e
+	r.s.created, r.g.appliesAsLogged = *e, r.g.appliesAsLogged || conventions.NamesActions(&r.g.Recording)
 	hidden.SetBeside(r.a, beside)
 }
 
-// showApplied takes an Apply that follows some earlier ones.
-func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside, earlier applies) {
-	s, now, e := r.s, &r.a.After, beside.Entries[0]
-	s.applies = applies{cmp.Or(earlier.first, e.Index), e.Index}
+// showApplied takes an Apply.
+func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
+	s, now, e, earlier := r.s, &r.a.After, beside.Entries[0], r.s.applies
+	isNumbered := r.has(keySeq) && !r.g.counting.isOtherKind
+	time := r.clock.instant(r.text(keyTime))
+	isOld := isNumbered && r.a.Seq == 0 || time < earlier.time || earlier.isInCopies && time == earlier.time
+	if s.applies.isInCopies = isOld && e.Index <= earlier.last; s.applies.isInCopies {
+		return
+	}
+	s.applies = applies{first: cmp.Or(earlier.first, e.Index), last: e.Index, unshown: earlier.unshown, time: time}
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash
-	isOneEntry := r.g.appliesEach && beside.Applied != spec.Any // a batch has no one command
-	isNumbered := r.has(keySeq) && !r.g.counting.isOtherKind
+	r.g.appliesAsLogged = r.g.appliesAsLogged || hasCommand(e) && e.Hash == s.log.at(e.Index).Hash
+	beside.IsAsLogged = beside.IsAsLogged && r.g.appliesAsLogged
+	isOneEntry := r.g.appliesEach && !beside.IsBatch // a batch has no one command
 	switch {
 	case !isOneEntry, e.Index > earlier.last:
-	case isNumbered && r.a.Seq == 0: // its number has not risen, so it is a copy
 	case isNumbered, e.Index < earlier.first:
 		beside.LeastApplied = earlier.last
 	default:
@@ -91,8 +104,12 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside, earl
 	}
 	hasOtherLines := r.g.Conventions.Holds(conventions.Applies) // which the reader of events has got
 	beside.Applied = spec.Any
-	if isOneEntry && (s.Has&spec.HasApplied != 0 || earlier.last != 0 && !hasOtherLines) {
+	switch {
+	case !r.g.appliesEach:
+	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(earlier.last, s.AppliedIndex, now.SnapshotIndex)
+	case earlier.last != 0 && !hasOtherLines:
+		beside.Applied = max(earlier.last, earlier.unshown, now.SnapshotIndex)
 	}
 	hidden.SetBeside(r.a, beside)
 }

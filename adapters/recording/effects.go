@@ -51,7 +51,7 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 	if beside.Received.Type != spec.NoMessage {
 		beside.IsWholeStep = r.g.timingOf(acknowledges).isOnLine && !r.g.logsEarly && !wasOwed && r.s.Has != 0
 	}
-	want := r.effectOfLine(beside)
+	want := r.effectOfLine(rec, beside)
 	if want.action == "" {
 		return false
 	}
@@ -63,10 +63,11 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 	case hasEffect && !(isNew && t.isOnLine && t.isOnNextLine):
 	case hasEffect:
 		r.raise(want.action, rec.Ref, fmt.Sprintf("this %s has its effect on its line, and an earlier one has not", want.action))
-	case isAnswer && t.isOnLine && !r.g.logsEarly: // the machine judges it
-		return true
 	case t.isOnLine || !t.isOnNextLine:
 		r.raise(want.action, rec.Ref, fmt.Sprintf("the state of %s lacks the effect of its %s; if it is from before the step, write it after", r.g.NameOf(r.a.Server), want.action))
+	}
+	if isAnswer && t.isOnLine && !r.g.logsEarly { // the machine judges it too
+		return true
 	}
 	if !hasEffect {
 		r.s.owed = want
@@ -110,7 +111,7 @@ const (
 	acknowledges = "acknowledgement"
 )
 
-func (r *stateReader) effectOfLine(beside *plain.Beside) effect {
+func (r *stateReader) effectOfLine(rec *ingest.Record, beside *plain.Beside) effect {
 	m, now := &beside.Sent, &r.a.After
 	isCurrentYes := m.Success && m.Term >= now.CurrentTerm
 	switch {
@@ -126,7 +127,7 @@ func (r *stateReader) effectOfLine(beside *plain.Beside) effect {
 		return effect{action: "first Timeout", term: now.CurrentTerm + 1} // some programs change the role before the term
 	}
 	mayBeginPreVote := name == "Timeout" && (now.CurrentTerm == r.s.CurrentTerm || r.s.Has == 0)
-	if mayBeginPreVote && now.Role == spec.Follower {
+	if mayBeginPreVote && now.Role == spec.Follower && valueOf(rec.Data, "preVote") == "" { // otherwise its requests are marked too
 		r.s.preVoteFor = now.CurrentTerm + 1
 	}
 	if notRoles, changesRole := effectsOnRole[name]; changesRole && !mayBeginPreVote {

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -22,29 +23,30 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 	if r.g.WholeRun {
 		r.followActionOfWholeRun(rec)
 	}
-	hasMore := r.hasEntry || r.hasMessage || r.isAction && r.stepOf(r.onlyLabel()).Topic() == names.RaftMessage
+	hasMore := r.hasEntry || r.hasMessage || r.isAction && r.eventOf(r.onlyLabel()).IsMessage()
 	if hasMore && hidden.BesideOf(r.a) == nil {
 		conventions.NoteUnreadMessage(&r.g.Recording)
 	}
 }
 
-// stepOf returns the step that a label names. That search is slow, so it keeps the results.
-func (r *reader) stepOf(label string) names.Step {
-	step, isKnown := r.labelledSteps[label]
+// eventOf is [names.EventOf], which is slow, with a cache.
+func (r *reader) eventOf(label string) names.Event {
+	e, isKnown := r.labelledEvents[label]
 	if !isKnown {
-		if r.labelledSteps == nil || len(r.labelledSteps) == maxCached {
-			r.labelledSteps = make(map[string]names.Step)
+		if len(r.labelledEvents)%maxCached == 0 { // the cache is not made yet, or full
+			r.labelledEvents = make(map[string]names.Event)
 		}
-		step = names.EventOf(label).Step
-		r.labelledSteps[strings.Clone(label)] = step
+		e = names.EventOf(label)
+		r.labelledEvents[strings.Clone(label)] = e
 	}
-	return step
+	return e
 }
 
 func (r *stateReader) followActionOfWholeRun(rec *ingest.Record) {
 	r.beginArrivals()
 	beside := r.readMessages(rec)
 	hasEffect := r.followEffect(rec, beside)
+	r.doubtRequest(rec.Ref, beside)
 	r.countArrivals(rec)
 	r.readEntryOfAction(rec)
 	r.followRoles(rec)
@@ -61,6 +63,22 @@ func (r *stateReader) doubtContradiction(rec *ingest.Record) {
 			why = "this line applies an entry beyond its commit index"
 		}
 		r.raise("answer", rec.Ref, why)
+	}
+}
+
+// doubtRequest takes the request of a leader that a follower has accepted. No rule would miss its sender or its commit index, since a state owes no message.
+func (r *stateReader) doubtRequest(line spec.Ref, beside *plain.Beside) {
+	m, now := &beside.Received, &r.a.After
+	isFromLeader := m.Type == spec.AppendEntriesRequest || m.Type == spec.HeartbeatRequest
+	if !isFromLeader || m.Term != now.CurrentTerm || now.Role != spec.Follower {
+		return
+	}
+	sender := r.g.server(m.From)
+	if slices.ContainsFunc(r.g.servers, func(s *server) bool { return s != sender && s.ledTerm == m.Term && m.Term != 0 }) {
+		r.raise("other leader", line, fmt.Sprintf("%s gets a request of %s in term %d, which another server has won", r.g.NameOf(r.a.Server), r.g.NameOf(m.From), m.Term))
+	}
+	if beside.IsWholeStep && m.Has&spec.MsgCommit != 0 && now.CommitIndex > max(r.s.CommitIndex, m.Commit, now.SnapshotIndex) {
+		r.raise("untold commit", line, fmt.Sprintf("%s commits more than its request says; if another step has done that, write a line for it", r.g.NameOf(r.a.Server)))
 	}
 }
 

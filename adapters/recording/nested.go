@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -112,16 +113,19 @@ var nativeAmongEvents = adapters.Mistake{
 // followWrappers takes one of the first lines. If events have their states under some key, a line with an unknown event has too.
 func (o *opening) followWrappers(l *line, text []byte) {
 	switch {
-	case l.shape == ofState && l.wrapper != "" && (l.keys&ofDisk == 0 || l.wrapper == "after"): // only "after" may omit what has not changed
+	case l.shape == ofState && l.wrapper != "":
 		o.stateWrapper = l.wrapper
 	case l.shape == ofEvent && o.eventWrapper == "" && o.events < openingStates:
 		o.events++
 		if paths := objectsWithRole(gjson.ParseBytes(text), "", 0); len(paths) > 0 {
 			o.eventWrapper = strings.Clone(paths[len(paths)-1]) // "after" follows "before"
+			o.eventHasDisk = names.ShowsDisk(gjson.GetBytes(text, "after"))
 		}
 	}
 }
 
+// sharesWrapper reports whether the states stand where the events have theirs. States with disks stay states, unless an event has a
+// disk under "after" too: the lines then leave out what has not changed.
 func (o *opening) sharesWrapper() bool {
-	return o.eventWrapper != "" && o.eventWrapper == o.stateWrapper
+	return o.eventWrapper != "" && o.eventWrapper == o.stateWrapper && (!o.hasDisks || o.eventHasDisk)
 }

@@ -31,7 +31,8 @@ type opening struct {
 	hasExactTimeout    bool   // one has shown its candidate, or is marked as a pre-vote
 	hasStayedFollower  bool   // one has left a follower, so a grant may be that of a pre-vote
 	eventWrapper       string // the key under which an event has had its state
-	stateWrapper       string // likewise for a line with a mere label, or none
+	eventHasDisk       bool   // that state has had "stored"
+	stateWrapper       string // the key under which a line with a mere label, or none, has had its state
 	events             int    // how many have been searched for that key
 	hasFollowerTimeout bool   // likewise beside "currentTerm", and without that mark
 	highestTerm        uint64

@@ -44,10 +44,8 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	}
 	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
-	for i, f := range p.leaves {
-		if isVariable := f.rank != 0 && f.key != keyServer && (ofBasicState | ofLog).has(f.key); p.hasStateAfter && i >= inner && isVariable {
-			p.leaves[i].meaning = &meaning{path: f.path} // beside "after", it is the message's
-		}
+	if p.hasStateAfter {
+		leaveToMessage(p.leaves[inner:], p.leaves[:inner])
 	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
 	p.locate()
@@ -57,6 +55,18 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	isEvent := !strings.HasPrefix(p.paths[keyServer], prefix) && slices.ContainsFunc(p.titles, namesStep)
 	if p.hasBasicKeys() && (!isEvent || p.hasStateAfter) {
 		p.wrapper, p.isBare = strings.Clone(wrapper), true
+	}
+}
+
+// leaveToMessage takes their meaning from the outer values of a line that its state under "after" has too.
+func leaveToMessage(outer, state []leaf) {
+	for i, f := range outer {
+		isSame := func(own leaf) bool {
+			return own.rank != 0 && (own.key == f.key || ofLog.has(own.key) && ofLog.has(f.key))
+		}
+		if f.rank != 0 && slices.ContainsFunc(state, isSame) {
+			outer[i].meaning = &meaning{path: f.path}
+		}
 	}
 }
 

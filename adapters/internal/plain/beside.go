@@ -25,7 +25,7 @@ var requestsBesideStates = []names.Step{names.RequestVote, names.AppendEntries, 
 // keysBesideStates are those of the messages and the entries.
 var keysBesideStates = []names.Key{
 	names.From, names.To, names.MessageTerm, names.ReplyTerm, names.Granted, names.Success, names.Match, names.OfferedIndex, names.OfferedTerm,
-	names.PrevIndex, names.PrevTerm, names.Entries, names.LeaderCommit, names.Index, names.EntryTerm, names.Command,
+	names.PrevIndex, names.PrevTerm, names.Entries, names.LeaderCommit, names.Index, names.FirstIndex, names.EntryTerm, names.Command,
 }
 
 func (l *line) pathsBeside() []string {
@@ -60,7 +60,7 @@ func (d *decoder) entryBeside() *Beside {
 	if l.event.Reads {
 		step = spec.Read
 	}
-	promisesLess := l.result == spec.Fails || l.has(names.Tally) // as Kafka's acks do
+	promisesLess := step != spec.Apply && (l.result == spec.Fails || l.has(names.Tally)) // as Kafka's acks do; a command that fails is still applied
 	countsAlike := d.holds(conventions.IndexesFromZero) == d.holds(conventions.CommitsFromZero)
 	if step == spec.Observe || !l.has(names.Index) || promisesLess || !countsAlike {
 		return nil
@@ -69,13 +69,16 @@ func (d *decoder) entryBeside() *Beside {
 	if l.paths[names.Command] == "command" { // other keys, such as "op", may be a logger's
 		e = d.entryOn(l, &d.contents.applyForm)
 	}
+	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && e.Hash == d.hashAsState(l)}
 	if e.HasHash && step == spec.ClientRequest {
 		e.Hash = d.hashAsState(l)
 	}
 	e.Index = d.position(names.Index)
-	beside := &Beside{Step: uint8(step), Entries: []spec.Entry{e}}
-	if l.hasAny(names.FirstIndex, names.Count, names.Entries) { // a batch
-		beside.Applied = spec.Any
+	beside.Entries = []spec.Entry{e}
+	if beside.IsBatch = l.hasAny(names.FirstIndex, names.Count, names.Entries); !beside.IsBatch {
+		beside.FirstApplied = e.Index
+	} else if l.has(names.FirstIndex) {
+		beside.FirstApplied = d.position(names.FirstIndex)
 	}
 	return beside
 }
