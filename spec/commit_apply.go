@@ -101,6 +101,9 @@ func (m *Machine) checkAppliesLogged(s *server, t Tip, hash uint64) {
 		m.Because(b, logged.ref, logged.by, "shows the contents of "+m.TipText(t))
 		b.Allowed = "applying the entry as it was logged"
 		b.Help = "if Apply hashes only a part of the entry, hash the same part on every line"
+		if m.lineIsState { // the reader of states knows the forms of commands only within logs
+			b.Doubt("this line writes the command in another form than the log; write both alike")
+		}
 		m.finish(b, sprintf("applies %d", m.written(t.Index)), FieldEntryIndex, FieldEntryHash)
 	}
 }

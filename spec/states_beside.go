@@ -15,7 +15,7 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 		return false
 	}
 	r := &request{Message: beside.Received, by: m.by}
-	if r.Has&MsgCommit != 0 {
+	if isRefused := beside.Sent.Type != NoMessage && !beside.Sent.Success; r.Has&MsgCommit != 0 && !isRefused {
 		s.commit.fall.allow(leastCommit(&r.Message))
 	}
 	hasWritten := r.Entries > 0 && a.After.LastIndex == r.LogIndex+r.Entries && a.After.LastIndex != s.logs.lastShown().End

@@ -49,7 +49,8 @@ func (r *stateReader) followArrival(m *spec.Message, line spec.Ref) {
 	if m.Success && got.isOf(m.Term) {
 		got.add(m)
 	}
-	if r.a.After == r.s.State { // a program that logs this one logs all
+	mayBeOnlyRefusal := !m.Success && !conventions.NamesActions(&r.g.Recording) // beside mere states, those are often the only answers
+	if r.a.After == r.s.State && !mayBeOnlyRefusal {                            // a program that logs this one logs all
 		r.g.logsArrivals[m.Type] = true
 	}
 	mayBeLate := got.lacking.of != spec.RequestVoteResponse || !r.g.winsInTime // a handler may write its line as it returns

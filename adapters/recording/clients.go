@@ -18,17 +18,24 @@ import (
 // applies is what the lines of a server's Apply have shown since it has last started.
 type applies struct {
 	first, last uint64
-	unshown     uint64  // it may have reached this index without such a line
-	time        float64 // of the last one; see [clock.instant]
-	isInCopies  bool    // the line after that has been sent again
+	unshown     uint64 // it may have reached this index without such a line
+	isInCopies  bool   // the last such line has been sent again
 }
 
 // readEntryOfAction gives the state that entry.
 func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
-	if now, seen := &r.a.After, &r.s.applies; r.a.Kind == spec.Restart {
+	switch now, seen := &r.a.After, &r.s.applies; {
+	case r.a.Kind == spec.Restart:
 		*seen = applies{}
-	} else if (r.g.hasMessages || r.isAction) && r.mayApplyElsewhere() {
-		seen.unshown = max(seen.unshown, r.g.highestCommit, now.CommitIndex)
+	case !r.g.hasMessages && !r.isAction:
+	case r.hasOnlyLabel("Apply") && !r.hasEntry: // it may be that of any committed entries
+		seen.last = 0
+	case r.mayApplyElsewhere():
+		reach := now.LastIndex
+		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
+			reach = spec.Any
+		}
+		seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
 	}
 	if !r.hasEntry && !r.createsEntry || !r.isAction && !r.g.hasMessages { // otherwise its label is a program's own
 		return
@@ -49,7 +56,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 
 // mayApplyElsewhere reports whether the step of a line may move the state machine without showing the index.
 func (r *stateReader) mayApplyElsewhere() bool {
-	if r.hasOnlyLabel("Apply") && !r.hasEntry || r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != r.s.Config {
+	if r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != r.s.Config {
 		return true
 	}
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
@@ -82,12 +89,10 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	s, now, e, earlier := r.s, &r.a.After, beside.Entries[0], r.s.applies
 	isNumbered := r.has(keySeq) && !r.g.counting.isOtherKind
-	time := r.clock.instant(r.text(keyTime))
-	isOld := isNumbered && r.a.Seq == 0 || time < earlier.time || earlier.isInCopies && time == earlier.time
-	if s.applies.isInCopies = isOld && e.Index <= earlier.last; s.applies.isInCopies {
-		return
+	isCopy := e.Index >= earlier.first && e.Index <= earlier.last && (isNumbered && r.a.Seq == 0 || r.repeatsTime(earlier.isInCopies))
+	if s.applies.isInCopies = isCopy; !isCopy {
+		s.applies.first, s.applies.last = cmp.Or(earlier.first, e.Index), e.Index
 	}
-	s.applies = applies{first: cmp.Or(earlier.first, e.Index), last: e.Index, unshown: earlier.unshown, time: time}
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]
 		return
 	}
@@ -96,7 +101,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	beside.IsAsLogged = beside.IsAsLogged && r.g.appliesAsLogged
 	isOneEntry := r.g.appliesEach && !beside.IsBatch // a batch has no one command
 	switch {
-	case !isOneEntry, e.Index > earlier.last:
+	case !isOneEntry, isCopy, e.Index > earlier.last:
 	case isNumbered, e.Index < earlier.first:
 		beside.LeastApplied = earlier.last
 	default:

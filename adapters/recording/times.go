@@ -32,6 +32,16 @@ func (t *timed) add(line timedLine) {
 	}
 }
 
+// repeatsTime reports whether the server has shown this state at this time, before a later line. A copy of its latest line counts only after other copies.
+func (r *stateReader) repeatsTime(followsCopy bool) bool {
+	line := timedLine{time: r.clock.instant(r.text(keyTime)), state: r.hashOfValues()}
+	return r.has(keyTime) && (followsCopy || r.s.timed.isAfter(line)) && slices.ContainsFunc(r.s.timed[:max(len(r.s.timed)-1, 0)], line.isSame)
+}
+
+func (l timedLine) isSame(other timedLine) bool {
+	return l.time == other.time && l.state == other.state
+}
+
 // compareTime marks a state that its server has shown at the same time, before a later one.
 func (r *stateReader) compareTime() {
 	if !r.has(keyTime) {
@@ -40,8 +50,7 @@ func (r *stateReader) compareTime() {
 	lines, line := r.s.timed, timedLine{r.clock.instant(r.text(keyTime)), r.hashOfValues(), progressOf(&r.a.After)}
 	mayBeForgotten := len(lines) == maxTimed && line.time <= lines[0].time &&
 		slices.Compare(line.progress[:], lines[0].progress[:]) <= 0 // otherwise it is new, and only its clock has gone back
-	isSame := func(old timedLine) bool { return old.time == line.time && old.state == line.state }
-	if lines.isAfter(line) && (mayBeForgotten || slices.ContainsFunc(lines, isSame)) {
+	if lines.isAfter(line) && (mayBeForgotten || slices.ContainsFunc(lines, line.isSame)) {
 		r.a.Flags |= spec.Undated
 	}
 	r.s.timed.add(line)

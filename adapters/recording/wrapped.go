@@ -45,7 +45,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
 	if p.hasStateAfter {
-		leaveToMessage(p.leaves[inner:], p.leaves[:inner])
+		leaveToMessage(p.leaves[inner:], p.leaves[:inner], namesMessage(object.Get("action").Str))
 	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
 	p.locate()
@@ -58,13 +58,14 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	}
 }
 
-// leaveToMessage takes their meaning from the outer values of a line that its state under "after" has too.
-func leaveToMessage(outer, state []leaf) {
+// leaveToMessage takes their meaning from the variables outside "after", if the state has them too, or the line has a message.
+func leaveToMessage(outer, state []leaf, hasMessage bool) {
+	const variables = (ofBasicState | ofLog | 1<<keyLastTerm) &^ (1 << keyServer)
 	for i, f := range outer {
 		isSame := func(own leaf) bool {
 			return own.rank != 0 && (own.key == f.key || ofLog.has(own.key) && ofLog.has(f.key))
 		}
-		if f.rank != 0 && slices.ContainsFunc(state, isSame) {
+		if f.rank != 0 && variables.has(f.key) && (hasMessage && f.key != keyLog || slices.ContainsFunc(state, isSame)) {
 			outer[i].meaning = &meaning{path: f.path}
 		}
 	}

@@ -188,7 +188,7 @@ func (d *decoder) restart(c spec.State) {
 // restart forgets the volatile state of s.
 func (s *server) restart(guesses []conventions.Guess) {
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
-	s.hasStopped, s.restartsNext, s.owesResign, s.inherited, s.lastApply = false, false, false, 0, 0
+	s.hasStopped, s.restartsNext, s.owesResign, s.inherited, s.lastApply, s.mayHaveApplied = false, false, false, 0, 0, 0
 	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
 	s.loadable.add(max(s.lastSnapshot, s.recorded.snapshot.Index))
 	s.loadable.hidesStart = true
