@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/hidden"
+
 // This file checks what a server does with committed entries: it applies them once and in order, and then answers its clients
 // (Raft §5.3, §8).
 
@@ -101,7 +103,7 @@ func (m *Machine) checkAppliesLogged(s *server, t Tip, hash uint64) {
 		m.Because(b, logged.ref, logged.by, "shows the contents of "+m.TipText(t))
 		b.Allowed = "applying the entry as it was logged"
 		b.Help = "if Apply hashes only a part of the entry, hash the same part on every line"
-		if m.lineIsState { // the reader of states knows the forms of commands only within logs
+		if beside := hidden.BesideOf(m.action); beside != nil && beside.MayBeReworded {
 			b.Doubt("this line writes the command in another form than the log; write both alike")
 		}
 		m.finish(b, sprintf("applies %d", m.written(t.Index)), FieldEntryIndex, FieldEntryHash)

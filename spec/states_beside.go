@@ -74,6 +74,7 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 // judgeEntryOfState is for Apply, Acknowledge and Read.
 func (m *Machine) judgeEntryOfState(s *server, step *Action, beside *hidden.Beside[Message, Entry]) {
 	step.Index, step.Term, step.HashedApart = step.Entries[0].Index, step.Entries[0].Term, !beside.IsAsLogged
+	hidden.SetBeside(step, beside)
 	defer s.restoreApplied(s.applied) // lastApplied may have run ahead of the lines of the applied entries
 	if step.Kind == Apply {
 		s.applied.between(0, beside.Applied, m.by)

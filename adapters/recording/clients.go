@@ -19,6 +19,7 @@ import (
 type applies struct {
 	first, last uint64
 	unshown     uint64 // it may have reached this index without such a line
+	unnamed     uint64 // likewise, if the last one has had no index
 	isInCopies  bool   // the last such line has been sent again
 }
 
@@ -28,8 +29,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	case r.a.Kind == spec.Restart:
 		*seen = applies{}
 	case !r.g.hasMessages && !r.isAction:
-	case r.hasOnlyLabel("Apply") && !r.hasEntry: // it may be that of any committed entries
-		seen.last = 0
+	case r.hasOnlyLabel("Apply") && !r.hasEntry:
+		seen.unnamed = now.CommitIndex
 	case r.mayApplyElsewhere():
 		reach := now.LastIndex
 		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
@@ -81,8 +82,20 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	if !r.g.hasConfigs { // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
-	r.s.created, r.g.appliesAsLogged = *e, r.g.appliesAsLogged || conventions.NamesActions(&r.g.Recording)
+	r.s.created, r.g.created[e.Index%mostCreated] = *e, e.Hash
 	hidden.SetBeside(r.a, beside)
+}
+
+// mostCreated is how many of the latest commands can show that an Apply writes them as a ClientRequest does.
+const mostCreated = 32
+
+// compareWithLog says how far the command of an Apply can be compared with the log. Only a match shows that the two have one form.
+func (r *stateReader) compareWithLog(beside *plain.Beside) {
+	g, e := r.g, beside.Entries[0]
+	created := g.created[e.Index%mostCreated]
+	g.appliesAsLogged = g.appliesAsLogged || hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == created)
+	beside.IsAsLogged = beside.IsAsLogged && (g.appliesAsLogged || created != 0 && conventions.NamesActions(&g.Recording))
+	beside.MayBeReworded = beside.MayBeReworded || !g.appliesAsLogged
 }
 
 // showApplied takes an Apply.
@@ -91,14 +104,13 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	isNumbered := r.has(keySeq) && !r.g.counting.isOtherKind
 	isCopy := e.Index >= earlier.first && e.Index <= earlier.last && (isNumbered && r.a.Seq == 0 || r.repeatsTime(earlier.isInCopies))
 	if s.applies.isInCopies = isCopy; !isCopy {
-		s.applies.first, s.applies.last = cmp.Or(earlier.first, e.Index), e.Index
+		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash
-	r.g.appliesAsLogged = r.g.appliesAsLogged || hasCommand(e) && e.Hash == s.log.at(e.Index).Hash
-	beside.IsAsLogged = beside.IsAsLogged && r.g.appliesAsLogged
+	r.compareWithLog(beside)
 	isOneEntry := r.g.appliesEach && !beside.IsBatch // a batch has no one command
 	switch {
 	case !isOneEntry, isCopy, e.Index > earlier.last:
@@ -114,7 +126,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(earlier.last, s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0 && !hasOtherLines:
-		beside.Applied = max(earlier.last, earlier.unshown, now.SnapshotIndex)
+		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}
 	hidden.SetBeside(r.a, beside)
 }

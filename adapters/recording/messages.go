@@ -77,8 +77,9 @@ func (r *stateReader) doubtRequest(line spec.Ref, beside *plain.Beside) {
 	if slices.ContainsFunc(r.g.servers, func(s *server) bool { return s != sender && s.ledTerm == m.Term && m.Term != 0 }) {
 		r.raise("other leader", line, fmt.Sprintf("%s gets a request of %s in term %d, which another server has won", r.g.NameOf(r.a.Server), r.g.NameOf(m.From), m.Term))
 	}
-	if beside.IsWholeStep && conventions.NamesActions(&r.g.Recording) && m.Has&spec.MsgCommit != 0 && now.CommitIndex > max(r.s.CommitIndex, m.Commit, now.SnapshotIndex) {
-		r.raise("untold commit", line, fmt.Sprintf("%s commits more than its request says; if another step has done that, write a line for it", r.g.NameOf(r.a.Server)))
+	r.s.toldCommit = max(r.s.toldCommit, m.Commit) // it may remember that until it has the entries
+	if beside.IsWholeStep && m.Has&spec.MsgCommit != 0 && now.CommitIndex > max(r.s.CommitIndex, r.s.toldCommit, now.SnapshotIndex) {
+		r.raise("untold commit", line, fmt.Sprintf("%s commits more than its requests say; if another step has done that, write a line for it", r.g.NameOf(r.a.Server)))
 	}
 }
 

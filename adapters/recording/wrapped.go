@@ -60,12 +60,13 @@ func (p *parser) locateWrapped(object gjson.Result) {
 
 // leaveToMessage takes their meaning from the variables outside "after", if the state has them too, or the line has a message.
 func leaveToMessage(outer, state []leaf, hasMessage bool) {
-	const variables = (ofBasicState | ofLog | 1<<keyLastTerm) &^ (1 << keyServer)
+	const variables = (ofBasicState | ofLog | 1<<keyLastTerm | 1<<keySnapshotIndex | 1<<keySnapshotTerm) &^ (1 << keyServer)
 	for i, f := range outer {
 		isSame := func(own leaf) bool {
 			return own.rank != 0 && (own.key == f.key || ofLog.has(own.key) && ofLog.has(f.key))
 		}
-		if f.rank != 0 && variables.has(f.key) && (hasMessage && f.key != keyLog || slices.ContainsFunc(state, isSame)) {
+		mayBeOfMessage := hasMessage && f.key != keyLog && f.path != "votedFor"
+		if f.rank != 0 && variables.has(f.key) && (mayBeOfMessage || slices.ContainsFunc(state, isSame)) {
 			outer[i].meaning = &meaning{path: f.path}
 		}
 	}

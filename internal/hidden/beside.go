@@ -13,6 +13,7 @@ type Beside[Message, Entry any] struct {
 	FirstApplied          uint64 // where that step begins; 0 for a batch that does not say so
 	IsBatch               bool   // its line says that it is one
 	IsAsLogged            bool   // its command can be compared with that in a log
+	MayBeReworded         bool   // but may differ only in its form
 }
 
 // OfState is the part of an action that points to its [Beside].

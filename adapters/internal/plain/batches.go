@@ -46,12 +46,16 @@ func (d *decoder) dropLoggersOp() {
 // followApplyWithoutIndex adds the entries before an index, if the last Apply of the server has had none, and may have been theirs.
 func (d *decoder) followApplyWithoutIndex(index uint64) {
 	s := d.s
-	if reached := min(s.mayHaveApplied, max(index, 1)-1); reached > s.lastApply {
+	mayBeginAnywhere := s.lastApply == 0 || d.l.isBatch()
+	if reached := min(s.mayHaveApplied, max(index, 1)-1); reached > s.lastApply && !mayBeginAnywhere {
 		s.lastApply = reached
 		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: reached}
 	}
 	s.mayHaveApplied = 0
 }
+
+// isBatch reports whether the line of an Apply says which entries precede its index.
+func (l *line) isBatch() bool { return l.hasAny(names.FirstIndex, names.Count, names.Entries) }
 
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {

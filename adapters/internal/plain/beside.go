@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -73,9 +75,11 @@ func (d *decoder) entryBeside() *Beside {
 	if e.HasHash && step == spec.ClientRequest {
 		e.Hash = d.hashAsState(l)
 	}
+	command := gjson.Parse(l.text(names.Command))
+	beside.MayBeReworded = command.Type != gjson.String || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
 	e.Index = d.position(names.Index)
 	beside.Entries = []spec.Entry{e}
-	if beside.IsBatch = l.hasAny(names.FirstIndex, names.Count, names.Entries); !beside.IsBatch {
+	if beside.IsBatch = l.isBatch(); !beside.IsBatch {
 		beside.FirstApplied = e.Index
 	} else if l.has(names.FirstIndex) {
 		beside.FirstApplied = d.position(names.FirstIndex)
