@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
@@ -43,6 +45,9 @@ func (r *reader) eventOf(label string) names.Event {
 }
 
 func (r *stateReader) followActionOfWholeRun(rec *ingest.Record) {
+	if r.a.Kind == spec.Restart {
+		r.s.toldCommit = 0
+	}
 	r.beginArrivals()
 	beside := r.readMessages(rec)
 	hasEffect := r.followEffect(rec, beside)
@@ -90,6 +95,7 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 	}
 	beside := r.events.ReadBeside(rec, r.a)
 	if beside == nil || beside.Step != 0 {
+		r.s.toldCommit = max(r.s.toldCommit, gjson.Parse(valueOf(rec.Data, "leaderCommit")).Uint()) // as of a Heartbeat without a direction
 		return &noMessages
 	}
 	r.g.hasMessages = true

@@ -65,7 +65,7 @@ func leaveToMessage(outer, state []leaf, hasMessage bool) {
 		isSame := func(own leaf) bool {
 			return own.rank != 0 && (own.key == f.key || ofLog.has(own.key) && ofLog.has(f.key))
 		}
-		mayBeOfMessage := hasMessage && f.key != keyLog && f.path != "votedFor"
+		mayBeOfMessage := hasMessage && !slices.Contains([]key{keyLog, keySnapshotIndex, keySnapshotTerm}, f.key) && names.Simple(f.path) != "votedfor"
 		if f.rank != 0 && variables.has(f.key) && (mayBeOfMessage || slices.ContainsFunc(state, isSame)) {
 			outer[i].meaning = &meaning{path: f.path}
 		}

@@ -10,7 +10,7 @@ type Beside[Message, Entry any] struct {
 	Step    uint8   // the spec.Kind of a step that is about one entry, such as Apply; otherwise 0
 
 	LeastApplied, Applied uint64 // before an Apply, the last index of the state machine has been between these
-	FirstApplied          uint64 // where that step begins; 0 for a batch that does not say so
+	FirstApplied          uint64 // where that step begins
 	IsBatch               bool   // its line says that it is one
 	IsAsLogged            bool   // its command can be compared with that in a log
 	MayBeReworded         bool   // but may differ only in its form

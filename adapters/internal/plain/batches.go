@@ -46,8 +46,10 @@ func (d *decoder) dropLoggersOp() {
 // followApplyWithoutIndex adds the entries before an index, if the last Apply of the server has had none, and may have been theirs.
 func (d *decoder) followApplyWithoutIndex(index uint64) {
 	s := d.s
-	mayBeginAnywhere := s.lastApply == 0 || d.l.isBatch()
-	if reached := min(s.mayHaveApplied, max(index, 1)-1); reached > s.lastApply && !mayBeginAnywhere {
+	if s.mayHaveApplied == 0 {
+		return
+	}
+	if reached := min(s.mayHaveApplied, max(d.firstApplied(index), 1)-1); reached > s.lastApply && s.lastApply > 0 { // a first one may be anywhere
 		s.lastApply = reached
 		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: reached}
 	}
@@ -56,6 +58,14 @@ func (d *decoder) followApplyWithoutIndex(index uint64) {
 
 // isBatch reports whether the line of an Apply says which entries precede its index.
 func (l *line) isBatch() bool { return l.hasAny(names.FirstIndex, names.Count, names.Entries) }
+
+// firstApplied returns where the line of an Apply begins, if it ends at the index last.
+func (d *decoder) firstApplied(last uint64) uint64 {
+	if d.l.has(names.FirstIndex) {
+		return d.position(names.FirstIndex)
+	}
+	return last - min(last, max(d.l.countOfEntries(), 1)-1)
+}
 
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {

@@ -76,14 +76,11 @@ func (d *decoder) entryBeside() *Beside {
 		e.Hash = d.hashAsState(l)
 	}
 	command := gjson.Parse(l.text(names.Command))
-	beside.MayBeReworded = command.Type != gjson.String || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
+	isCut := strings.HasSuffix(command.Str, "...") || strings.HasSuffix(command.Str, "…")
+	beside.MayBeReworded = isCut || command.Type == gjson.JSON || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
 	e.Index = d.position(names.Index)
 	beside.Entries = []spec.Entry{e}
-	if beside.IsBatch = l.isBatch(); !beside.IsBatch {
-		beside.FirstApplied = e.Index
-	} else if l.has(names.FirstIndex) {
-		beside.FirstApplied = d.position(names.FirstIndex)
-	}
+	beside.IsBatch, beside.FirstApplied = l.isBatch(), d.firstApplied(e.Index)
 	return beside
 }
 
