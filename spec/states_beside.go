@@ -52,7 +52,7 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	if beside.Sent.Type != NoMessage {
 		step.Kind = Send
 	}
-	if step.Kind == Apply && !step.Entries[0].HasHash && !beside.IsBatch {
+	if step.Kind == Apply && !step.Entries[0].HasHash && !beside.StatesFirst {
 		hidden.SetBasis(step, hidden.LastOfBatch)
 	}
 	byState := m.by

@@ -95,7 +95,7 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 	}
 	beside := r.events.ReadBeside(rec, r.a)
 	if beside == nil || beside.Step != 0 {
-		r.s.toldCommit = max(r.s.toldCommit, gjson.Parse(valueOf(rec.Data, "leaderCommit")).Uint()) // as of a Heartbeat without a direction
+		r.noteUnreadCommit(rec.Data)
 		return &noMessages
 	}
 	r.g.hasMessages = true
@@ -110,6 +110,13 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 }
 
 var noMessages plain.Beside
+
+// noteUnreadCommit takes the commit index of a message whose direction is open, such as a Heartbeat, unless its term has ended.
+func (r *stateReader) noteUnreadCommit(text []byte) {
+	if term := gjson.Parse(valueOf(text, "messageTerm")); !term.Exists() || term.Uint() >= r.a.After.CurrentTerm {
+		r.s.toldCommit = max(r.s.toldCommit, gjson.Parse(valueOf(text, "leaderCommit")).Uint())
+	}
+}
 
 // withoutOfferedSnapshot returns a state without the snapshot of its message, whose keys may be those by which other programs show their own.
 func (l *line) withoutOfferedSnapshot(g *group) *line {

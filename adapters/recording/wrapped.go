@@ -45,7 +45,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
 	if p.hasStateAfter {
-		leaveToMessage(p.leaves[inner:], p.leaves[:inner], namesMessage(object.Get("action").Str))
+		leaveToMessage(p.leaves[inner:], p.leaves[:inner], names.EventOf(object.Get("action").Str))
 	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
 	p.locate()
@@ -59,13 +59,14 @@ func (p *parser) locateWrapped(object gjson.Result) {
 }
 
 // leaveToMessage takes their meaning from the variables outside "after", if the state has them too, or the line has a message.
-func leaveToMessage(outer, state []leaf, hasMessage bool) {
+func leaveToMessage(outer, state []leaf, action names.Event) {
 	const variables = (ofBasicState | ofLog | 1<<keyLastTerm | 1<<keySnapshotIndex | 1<<keySnapshotTerm) &^ (1 << keyServer)
 	for i, f := range outer {
 		isSame := func(own leaf) bool {
 			return own.rank != 0 && (own.key == f.key || ofLog.has(own.key) && ofLog.has(f.key))
 		}
-		mayBeOfMessage := hasMessage && !slices.Contains([]key{keyLog, keySnapshotIndex, keySnapshotTerm}, f.key) && names.Simple(f.path) != "votedfor"
+		isOwnSnapshot := (f.key == keySnapshotIndex || f.key == keySnapshotTerm) && action.Step != names.InstallSnapshot
+		mayBeOfMessage := action.IsMessage() && !isOwnSnapshot && f.key != keyLog && names.Simple(f.path) != "votedfor"
 		if f.rank != 0 && variables.has(f.key) && (mayBeOfMessage || slices.ContainsFunc(state, isSame)) {
 			outer[i].meaning = &meaning{path: f.path}
 		}

@@ -11,6 +11,7 @@ type Beside[Message, Entry any] struct {
 
 	LeastApplied, Applied uint64 // before an Apply, the last index of the state machine has been between these
 	FirstApplied          uint64 // where that step begins
+	StatesFirst           bool   // its line has that index
 	IsBatch               bool   // its line says that it is one
 	IsAsLogged            bool   // its command can be compared with that in a log
 	MayBeReworded         bool   // but may differ only in its form

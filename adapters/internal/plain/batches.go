@@ -49,7 +49,8 @@ func (d *decoder) followApplyWithoutIndex(index uint64) {
 	if s.mayHaveApplied == 0 {
 		return
 	}
-	if reached := min(s.mayHaveApplied, max(d.firstApplied(index), 1)-1); reached > s.lastApply && s.lastApply > 0 { // a first one may be anywhere
+	first, _ := d.firstApplied(index)
+	if reached := min(s.mayHaveApplied, max(first, 1)-1); reached > s.lastApply && s.lastApply > 0 { // a first one may be anywhere
 		s.lastApply = reached
 		d.add(spec.Observe).After = spec.State{Has: spec.HasApplied, AppliedIndex: reached}
 	}
@@ -59,12 +60,17 @@ func (d *decoder) followApplyWithoutIndex(index uint64) {
 // isBatch reports whether the line of an Apply says which entries precede its index.
 func (l *line) isBatch() bool { return l.hasAny(names.FirstIndex, names.Count, names.Entries) }
 
-// firstApplied returns where the line of an Apply begins, if it ends at the index last.
-func (d *decoder) firstApplied(last uint64) uint64 {
+// firstApplied returns where the line of an Apply begins, if it ends at the index last, and whether it says so. A count may leave out no-ops.
+func (d *decoder) firstApplied(last uint64) (first uint64, isStated bool) {
 	if d.l.has(names.FirstIndex) {
-		return d.position(names.FirstIndex)
+		return d.position(names.FirstIndex), true
 	}
-	return last - min(last, max(d.l.countOfEntries(), 1)-1)
+	if d.l.has(names.Entries) {
+		if listed := d.list(names.Entries); len(listed) > 0 && listed[0].Index != 0 {
+			return listed[0].Index, true
+		}
+	}
+	return last - min(last, max(d.l.countOfEntries(), 1)-1), false
 }
 
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.

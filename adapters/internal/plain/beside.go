@@ -80,7 +80,8 @@ func (d *decoder) entryBeside() *Beside {
 	beside.MayBeReworded = isCut || command.Type == gjson.JSON || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
 	e.Index = d.position(names.Index)
 	beside.Entries = []spec.Entry{e}
-	beside.IsBatch, beside.FirstApplied = l.isBatch(), d.firstApplied(e.Index)
+	beside.IsBatch = l.isBatch()
+	beside.FirstApplied, beside.StatesFirst = d.firstApplied(e.Index)
 	return beside
 }
 
