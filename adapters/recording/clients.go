@@ -102,7 +102,8 @@ func (r *stateReader) compareWithLog(beside *plain.Beside) {
 func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	s, now, e, earlier := r.s, &r.a.After, beside.Entries[0], r.s.applies
 	isNumbered := r.has(keySeq) && !r.g.counting.isOtherKind
-	isCopy := e.Index >= earlier.first && e.Index <= earlier.last && (isNumbered && r.a.Seq == 0 || r.repeatsTime(earlier.isInCopies))
+	wasApplied := e.Index >= earlier.first && e.Index <= earlier.last
+	isCopy := wasApplied && (isNumbered && r.a.Seq == 0 || r.repeatsTime(earlier.isInCopies))
 	if s.applies.isInCopies = isCopy; !isCopy {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}

@@ -33,7 +33,8 @@ func (e *effect) isIn(s *spec.State) bool {
 	hasRole := s.Role == spec.UnknownRole || s.Role != e.notRoles[0] && s.Role != e.notRoles[1]
 	hasVote := e.vote == spec.Nil || s.Has&spec.HasVote == 0 || s.VotedFor == e.vote
 	hasEntries := s.Has&spec.HasLastIndex == 0 || s.LastIndex >= e.reaches
-	return hasRole && hasVote && hasEntries && (e.term == 0 || s.CurrentTerm == e.term)
+	hasTerm := e.term == 0 || s.CurrentTerm == e.term
+	return hasRole && hasVote && hasEntries && hasTerm
 }
 
 // timing says when the lines of an action have shown its effect.

@@ -91,6 +91,8 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 	x := d.exchangeByName()
 	asker, answerer := d.named(l.first(names.From, x.keyOfAsker(), names.Peer)).id, d.named(l.first(names.To, names.Voter, names.Peer)).id
 	isEcho := !l.has(names.MessageTerm) && d.messageTerm() == ownTerm && x.result != spec.Holds // a logger may add its server's term to each line
+	isAsker := asker == self || answerer != self && !l.has(names.From)
+	asksByItsKeys := x.result == spec.Unknown && l.has(names.To) && isAsker // its name has no direction
 	switch {
 	case e.Receives && e.Response:
 		return &Beside{Received: d.answerBeside(x, d.named(l.first(names.From, names.Voter, names.Peer)).id, self, d.messageTerm())}
@@ -105,7 +107,7 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 		}
 		request, _ := d.requestBeside(x.request, asker, self)
 		return &Beside{Received: request, Sent: d.answerBeside(x, self, asker, cmp.Or(l.number[names.ReplyTerm], term))}
-	case e.Sends, x.result == spec.Unknown && l.has(names.To) && (asker == self || answerer != self && !l.has(names.From)):
+	case e.Sends, asksByItsKeys:
 		request, entries := d.requestBeside(x.request, self, cmp.Or(answerer, self)) // a broadcast names its sender as the receiver
 		return &Beside{Sent: request, Entries: slices.Clone(entries)}
 	}
