@@ -82,20 +82,9 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	if !r.g.hasConfigs { // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
-	r.s.created, r.g.created[e.Index%mostCreated] = *e, e.Hash
+	r.s.created = *e
+	r.g.created.Note(*e, r.events.CommandBeside(rec, r.a, 0))
 	hidden.SetBeside(r.a, beside)
-}
-
-// mostCreated is how many of the latest commands can show that an Apply writes them as a ClientRequest does.
-const mostCreated = 32
-
-// compareWithLog says how far the command of an Apply can be compared with the log. Only a match shows that the two have one form.
-func (r *stateReader) compareWithLog(beside *plain.Beside) {
-	g, e := r.g, beside.Entries[0]
-	created := g.created[e.Index%mostCreated]
-	g.appliesAsLogged = g.appliesAsLogged || hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == created)
-	beside.IsAsLogged = beside.IsAsLogged && (g.appliesAsLogged || created != 0 && conventions.NamesActions(&g.Recording))
-	beside.MayBeReworded = beside.MayBeReworded || !g.appliesAsLogged
 }
 
 // showApplied takes an Apply.
@@ -111,7 +100,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash
-	r.compareWithLog(beside)
+	r.compareApplied(rec, beside)
 	isOneEntry := r.g.appliesEach && !beside.IsBatch // a batch has no one command
 	switch {
 	case !isOneEntry, isCopy, e.Index > earlier.last:

@@ -52,7 +52,7 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 	if beside.Received.Type != spec.NoMessage {
 		beside.IsWholeStep = r.g.timingOf(acknowledges).isOnLine && !r.g.logsEarly && !wasOwed && r.s.Has != 0
 	}
-	want := r.effectOfLine(rec, beside)
+	want := r.effectOfLine(beside)
 	if want.action == "" {
 		return false
 	}
@@ -112,7 +112,7 @@ const (
 	acknowledges = "acknowledgement"
 )
 
-func (r *stateReader) effectOfLine(rec *ingest.Record, beside *plain.Beside) effect {
+func (r *stateReader) effectOfLine(beside *plain.Beside) effect {
 	m, now := &beside.Sent, &r.a.After
 	isCurrentYes := m.Success && m.Term >= now.CurrentTerm
 	switch {
@@ -128,7 +128,7 @@ func (r *stateReader) effectOfLine(rec *ingest.Record, beside *plain.Beside) eff
 		return effect{action: "first Timeout", term: now.CurrentTerm + 1} // some programs change the role before the term
 	}
 	mayBeginPreVote := name == "Timeout" && (now.CurrentTerm == r.s.CurrentTerm || r.s.Has == 0)
-	if mayBeginPreVote && now.Role == spec.Follower && valueOf(rec.Data, "preVote") == "" { // otherwise its requests are marked too
+	if mayBeginPreVote && now.Role == spec.Follower {
 		r.s.preVoteFor = now.CurrentTerm + 1
 	}
 	if notRoles, changesRole := effectsOnRole[name]; changesRole && !mayBeginPreVote {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -96,6 +95,9 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 	beside := r.events.ReadBeside(rec, r.a)
 	if beside == nil || beside.Step != 0 {
 		r.noteUnreadCommit(rec.Data)
+		if valueOf(rec.Data, "preVote") == "true" { // so its other requests are for real votes
+			r.s.preVoteFor = 0
+		}
 		return &noMessages
 	}
 	r.g.hasMessages = true
@@ -103,7 +105,8 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 		r.g.logsArrivals[spec.RequestVoteResponse] = false
 		return &noMessages
 	}
-	r.trimSent(beside)
+	r.trimSent(&beside.Sent)
+	r.compareSent(rec, beside.Entries)
 	r.followArrival(&beside.Received, rec.Ref)
 	hidden.SetBeside(r.a, beside)
 	return beside
@@ -157,25 +160,10 @@ func (r *stateReader) isPreVote(m *spec.Message) bool {
 }
 
 // trimSent removes the values from a leader's request that its state need not agree with.
-func (r *stateReader) trimSent(beside *plain.Beside) {
-	m := &beside.Sent
+func (r *stateReader) trimSent(m *spec.Message) {
 	needsMatch := m.Type == spec.HeartbeatRequest                                // the states do not show what a follower has acknowledged
 	awaitsDisk := r.has(keyCommit) && r.a.After.CommitIndex < r.index(keyCommit) // see [stateReader.awaitOwnDisk]
 	if needsMatch || awaitsDisk {
 		m.Has, m.Commit = m.Has&^spec.MsgCommit, 0
 	}
-
-	// A message may write commands in another way than the log does.
-	isAsInLog := func(e spec.Entry) bool {
-		return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.s.created.Hash)
-	}
-	r.g.sendsAsLogged = r.g.sendsAsLogged || slices.ContainsFunc(beside.Entries, isAsInLog)
-	for i := range beside.Entries {
-		e := &beside.Entries[i]
-		if e.HasHash = r.g.sendsAsLogged && hasCommand(*e); !e.HasHash || r.has(keyLog) { // that log knows better
-			e.Kind = spec.UnknownEntry
-		}
-	}
 }
-
-func hasCommand(e spec.Entry) bool { return e.HasHash && e.Hash != entry.HashOfNoOps }

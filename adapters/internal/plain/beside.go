@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -53,6 +54,17 @@ func (d *decoder) ReadBeside(rec *ingest.Record, state *spec.Action) *Beside {
 	return j.entryBeside()
 }
 
+func (d *decoder) CommandBeside(rec *ingest.Record, state *spec.Action, place int) *entry.Contents {
+	j := d.at(d.groups.List[state.Group].Name)
+	o := j.format.Of(rec)
+	defer o.Release()
+	item := `{"command":` + cmp.Or(o.Fields.text(names.Command), "null") + "}"
+	if o.Fields.event.Step == names.AppendEntries {
+		item = cmp.Or(gjson.Get(o.Fields.text(names.Entries), strconv.Itoa(place)).Raw, item)
+	}
+	return new(j.contentsOf(item))
+}
+
 // stepsOfEntries has the actions that are about one entry, and change no variable by which a state would show that.
 var stepsOfEntries = map[names.Step]spec.Kind{names.ClientRequest: spec.ClientRequest, names.Apply: spec.Apply, names.Acknowledge: spec.Acknowledge}
 
@@ -76,8 +88,7 @@ func (d *decoder) entryBeside() *Beside {
 		e.Hash = d.hashAsState(l)
 	}
 	command := gjson.Parse(l.text(names.Command))
-	isCut := strings.HasSuffix(command.Str, "...") || strings.HasSuffix(command.Str, "…")
-	beside.MayBeReworded = isCut || command.Type == gjson.JSON || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
+	beside.MayBeReworded = command.Type == gjson.JSON || gjson.Valid(command.Str) // as with a field that is left out, or quoted JSON
 	e.Index = d.position(names.Index)
 	beside.Entries = []spec.Entry{e}
 	beside.IsBatch = l.isBatch()
