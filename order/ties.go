@@ -29,6 +29,8 @@ func (at standing) after(a *spec.Action) (_ standing, role spec.Role) {
 		}
 		if c.Has&spec.HasLastIndex != 0 {
 			at.end, at.endTerm = c.LastIndex, c.LastTerm
+		} else if n := len(a.Entries); n > 0 && a.Kind == spec.ClientRequest { // so that a later line with that end is no write
+			at.end, at.endTerm = a.Entries[n-1].Index, a.Entries[n-1].Term
 		}
 		if c.Has&spec.HasRole != 0 {
 			role = c.Role
@@ -67,7 +69,8 @@ func (m *Merge) noteCauses(s *stream) {
 	}
 	now, role := s.standing.after(s.line.Action)
 	c.commit = max(c.commit, now.commit)
-	if s.standing = now; role == spec.Leader && now.term >= c.leader.term {
+	isBootstrapped := role == spec.Follower && c.leader.term == 0 && now.term <= 1 && now.end > 0 // the others need no leader for that log either
+	if s.standing = now; role == spec.Leader && now.term >= c.leader.term || isBootstrapped {
 		c.leader = standing{term: now.term, commit: max(now.commit, c.leader.commit), end: now.end}
 	}
 	for a := s.line.Action; a != nil; a = a.Then {
