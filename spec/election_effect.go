@@ -1,5 +1,11 @@
 package spec
 
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
+
 // This file checks that an action has its effect on the role of its server.
 
 // rolesAfter has the roles that an action may leave; 0 if it leaves any. A lone voter wins within its Timeout.
@@ -16,7 +22,7 @@ func (m *Machine) checkLeavesRole(s *server, a *Action) {
 		return
 	}
 	if b := m.breaks(RoleGraph, s, Fails); b != nil {
-		b.Message = sprintf("server %s is still %s after %s; that step must change its role", m.Name(s.id), role, a.Kind)
+		b.Message = sprintf("server %s is still %s after %s; that step must change its role", m.Name(s.id), role, cmp.Or(hidden.NameOf(a), a.Kind.String()))
 		b.Help = "if the line shows the state before its step, write it after the step"
 		m.finish(b, sprintf("shows role %s", role), FieldAction, FieldRole)
 	}

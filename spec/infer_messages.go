@@ -254,7 +254,11 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 
 // awaitsLog reports whether a step is a receipt whose result the rest of its line has.
 func (m *Machine) awaitsLog(a *Action) bool {
-	return a.Kind == Receive && !a.shows(HasLastIndex) && conventions.LogsFollowWrites(&m.Group.Recording)
+	if a.Kind != Receive || a.shows(HasLastIndex) {
+		return false
+	}
+	isRefused := a.Then != nil && a.Then.answersLeader() && a.Then.Message.refuses()
+	return isRefused || conventions.LogsFollowWrites(&m.Group.Recording)
 }
 
 // noteRoleInTerm remembers that s has stepped down in its term, or that it campaigns, and with which log.

@@ -1,6 +1,10 @@
 package spec
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/conventions"
+)
 
 // This file checks the entries that a line shows being written (Raft §5.3). Only a leader creates entries, and in its own term. No
 // write leaves a gap, and terms never fall along a log.
@@ -71,6 +75,9 @@ func (m *Machine) claimWrites(s *server, a *Action) {
 			prevTerm = a.Entries[i-1].Term
 		}
 		m.admitEntry(s, e, prevTerm)
+		if i > 0 && m.Group.WholeRun && conventions.HasWholeStates(&m.Group.Recording) { // elsewhere, a list may be a selection
+			m.checkFollows(s, e, a.Entries[i-1].Index)
+		}
 	}
 	m.claimLogAfterWrites(s, a)
 }
@@ -149,6 +156,14 @@ func (m *Machine) checkEntryAllowed(s *server, e *Entry, prevTerm uint64) {
 		b.Message = sprintf("server %s wrote entry %d@%d after %d@%d; terms never fall along a log",
 			m.Name(s.id), m.written(e.Index), e.Term, m.written(e.Index-1), prevTerm)
 		m.finish(b, sprintf("writes entry %d@%d", m.written(e.Index), e.Term), FieldEntryTerm, FieldLastIndex)
+	}
+}
+
+// checkFollows checks that an entry of a list comes right after the one before it, whose index is 0 if there is none.
+func (m *Machine) checkFollows(s *server, e *Entry, previous uint64) {
+	if b := m.breaks(Contiguous, s, Is(previous == 0 || e.Index == previous+1)); b != nil {
+		b.Message = sprintf("the log of server %s has entry %d right after entry %d", m.Name(s.id), m.written(e.Index), m.written(previous))
+		m.finish(b, sprintf("shows entry %d", m.written(e.Index)), FieldLastIndex)
 	}
 }
 

@@ -23,12 +23,19 @@ type applies struct {
 	isInCopies  bool   // the last such line has been sent again
 }
 
+// follow takes a step that another reader has made of a line without a whole state.
+func (seen *applies) follow(a *spec.Action) {
+	if a.Kind != spec.Send && a.Kind != spec.Receive {
+		seen.unnamed = spec.Any
+	}
+}
+
 // readEntryOfAction gives the state that entry.
 func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart:
 		*seen = applies{}
-	case !r.g.hasMessages && !r.isAction:
+	case !r.namesAction():
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
 	case r.mayApplyElsewhere():
@@ -38,7 +45,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		}
 		seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
 	}
-	if !r.hasEntry && !r.createsEntry || !r.isAction && !r.g.hasMessages { // otherwise its label is a program's own
+	if !r.hasEntry && !r.createsEntry || !r.namesAction() {
 		return
 	}
 	beside := r.events.ReadBeside(rec, r.a)
@@ -109,13 +116,12 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	default:
 		r.raise("repeated Apply", rec.Ref, fmt.Sprintf(`%s applies an entry again without a restart; if this line is a copy, number the lines with "seq"`, r.g.NameOf(r.a.Server)))
 	}
-	hasOtherLines := r.g.Conventions.Holds(conventions.Applies) // which the reader of events has got
 	beside.Applied = spec.Any
 	switch {
 	case !r.g.appliesEach:
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(earlier.last, s.AppliedIndex, now.SnapshotIndex)
-	case earlier.last != 0 && !hasOtherLines:
+	case earlier.last != 0:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}
 	hidden.SetBeside(r.a, beside)

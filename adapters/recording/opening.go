@@ -132,7 +132,8 @@ func (r *reader) LookAhead(head [][]byte) {
 
 // followContradiction makes events of a recording that has one. One file of several stays a recording, since the readers of the others would not follow.
 func (r *reader) followContradiction() {
-	if (r.opening.hasContradiction || r.opening.sharesWrapper()) && !r.in.IsMember {
+	needsStates := r.beginsWithLog || r.hasSharedKeys // the reader of events does not look for those under a wrapper
+	if (r.opening.hasContradiction || r.opening.sharesWrapper() && !needsStates) && !r.in.IsMember {
 		r.keepsStates = false
 		r.noteEvent(ofState)
 	}

@@ -49,7 +49,7 @@ func (r *stateReader) followRoles(rec *ingest.Record) {
 	}
 	change := suffrages[r.onlyLabel()]
 	r.g.hasObservers = r.g.hasObservers || change != 0
-	if (r.isAction || r.g.hasMessages) && !r.g.hasConfigs { // otherwise it is a mere label, or the states show the voters
+	if r.namesAction() && !r.g.hasConfigs { // otherwise the states show the voters
 		r.a.Suffrage = change
 	}
 }

@@ -109,7 +109,7 @@ func (f leaf) mayHoldMessage() bool { return slices.Contains(keysOfMessages, nam
 func (r *reader) noteRecording(l *line, text []byte) {
 	var isBootstrapped bool // no action has brought its first entries
 	if isStep := l.shape != ofHeader && l.shape != ofOther; isStep && !r.hasBegun {
-		r.beginsWithLog = l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "0.term").Uint() > 0
+		r.beginsWithLog = l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "#(term>0)").Exists()
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
 		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !l.isAction && !l.hasMessage
 	}

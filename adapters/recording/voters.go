@@ -54,7 +54,11 @@ func (r *reader) changesNestedVoters(text string) bool {
 	config, g := values[0], r.groupAt(r.events.Group(values[1].String()).Index)
 	conventions.NoteMayTurnToStates(&g.Recording)
 	beginsChange := values[2].Str == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
-	return config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
+	changes := config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
+	if changes && r.seen[ofEvent] { // their names stay actions
+		conventions.NoteActionName(&g.Recording)
+	}
+	return changes
 }
 
 func (r *reader) keepStates() {

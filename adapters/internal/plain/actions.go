@@ -43,7 +43,7 @@ func (l *line) hasKeysOfAction() bool {
 
 // showsMessage reports whether the line has the peer and the term of a message, beside the term of its server.
 func (l *line) showsMessage() bool {
-	hasTwoTerms := l.has(names.Term) && l.has(names.MessageTerm)
+	hasTwoTerms := l.has(names.Term) && l.hasAny(names.MessageTerm, names.ReplyTerm)
 	if l.has(names.OwnTerm) {
 		hasTwoTerms = l.has(names.MessageTerm) || l.has(names.ReplyTerm) || l.has(names.Term)
 	}

@@ -81,6 +81,9 @@ func (d *decoder) addLogBefore(c *spec.State) {
 	if !has(&shown, spec.HasLastIndex) || !has(c, spec.HasTerm) || slices.ContainsFunc(s.ends[:len(s.ends)-1], isEarlierEnd) {
 		return
 	}
+	if d.keepsLog() { // to show it again would end a request whose write has yet to come
+		return
+	}
 	c.Has, c.LastIndex, c.LastTerm = c.Has|shown.Has&logEnd, shown.LastIndex, shown.LastTerm
 	d.readLog(c)
 }

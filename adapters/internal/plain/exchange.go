@@ -129,6 +129,8 @@ func (d *decoder) asks(x *exchange) bool {
 		return d.s.role != spec.Leader && (x.by != names.From || e.Response)
 	case isPlainRequest && (x.by == names.From || x.by == names.To):
 		return x.by == names.To
+	case x.by == names.From && !e.Response && x.request == spec.RequestVoteRequest && d.l.role == spec.Follower && d.peer(names.Vote) == x.peer:
+		return false // it has voted for that peer
 	case x.by == x.keyOfAsker(), x.by == names.From && !e.Response && d.l.has(names.OfferedIndex) && d.isAction():
 		return false
 	}

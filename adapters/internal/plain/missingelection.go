@@ -42,6 +42,9 @@ func (e *elections) mayHave(term uint64) bool {
 // testTermHasElection takes a line before its steps are made.
 func (d *decoder) testTermHasElection() {
 	l, e, term := d.l, &d.l.event, d.l.number[names.OwnTerm]
+	if d.isLabelled() { // a whole state may call it "term"
+		term = l.recordedTerm()
+	}
 	showsCampaign := l.has(names.MessageTerm) && !e.Response // a request proves an election; an answer may only pass a term on
 	if term <= max(d.shared().highestTerm, 1) || showsCampaign || l.role > spec.Follower || !d.isAction() {
 		return

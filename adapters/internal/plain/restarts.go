@@ -25,6 +25,7 @@ func (d *decoder) stops(c spec.State) {
 	if c.CommitIndex == 0 {
 		d.excuse(&c, spec.HasCommit)
 	}
+	d.s.owesResign = d.s.owesResign || d.s.role == spec.Leader // a graceful stop may announce itself first
 	d.step(spec.Stop, c)
 	d.s.hasStopped = true
 }

@@ -288,6 +288,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 func (d *decoder) rememberEnd(c spec.State) {
 	if has(&c, spec.HasLastIndex) {
 		d.noteBootstrap(c)
+		d.noteNoOp(c)
 		d.testForwarded(c)
 		d.confirmEarlyAppend(&c)
 		d.confirmQueued(&c)
