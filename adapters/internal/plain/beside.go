@@ -106,9 +106,9 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 	asksByItsKeys := x.result == spec.Unknown && l.has(names.To) && isAsker // its name has no direction
 	switch {
 	case e.Receives && e.Response:
-		return &Beside{Received: d.answerBeside(x, d.named(l.first(names.From, names.Voter, names.Peer)).id, self, d.messageTerm())}
+		return &Beside{Received: d.answerBeside(x, d.otherEnd(names.From, names.Voter, names.Peer), self, d.messageTerm())}
 	case e.Response && e.Sends:
-		return &Beside{Sent: d.answerBeside(x, self, d.named(l.first(names.To, x.keyOfAsker(), names.Peer)).id, d.messageTerm())}
+		return &Beside{Sent: d.answerBeside(x, self, d.otherEnd(names.To, x.keyOfAsker(), names.Peer), d.messageTerm())}
 	case e.Response, e.Receives && (asker == spec.Nil || isEcho):
 		return nil
 	case e.Receives:
@@ -123,6 +123,17 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 		return &Beside{Sent: request, Entries: slices.Clone(entries)}
 	}
 	return nil
+}
+
+// otherEnd returns the peer of an answer, by the first of some keys. If that names its own server, the answer may keep the ends of its request.
+func (d *decoder) otherEnd(keys ...names.Key) spec.ID {
+	peer := d.named(d.l.first(keys...)).id
+	for _, k := range [...]names.Key{names.From, names.To} {
+		if peer == d.s.id {
+			peer = cmp.Or(d.named(k).id, peer)
+		}
+	}
+	return peer
 }
 
 // requestBeside is [decoder.request] for a line with a whole state. A bare end of a log is that of the state.

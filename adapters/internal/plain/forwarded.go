@@ -23,6 +23,13 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	return hasNoNewEntry || followsEarlyHandler || mayBeMereLabel && d.mayHaveReceived(c)
 }
 
+// dropIndexOfRefusal removes the index 0 from a follower's ClientRequest. A function that refuses a request often returns that.
+func (d *decoder) dropIndexOfRefusal() {
+	if l := d.l; l.event.Step == names.ClientRequest && l.role == spec.Follower && l.isZero(names.Index) && !d.holds(conventions.IndexesFromZero) {
+		l.present[names.Index] = false
+	}
+}
+
 // mayHaveReceived reports whether the new last entry in c may have come from a leader.
 func (d *decoder) mayHaveReceived(c spec.State) bool {
 	mayWriteLate := d.s.recorded.hasRequest && !conventions.LogsFollowWrites(&d.c.Recording)

@@ -60,6 +60,7 @@ func (d *decoder) learnNumbering() {
 		d.learn(conventions.AppliesEveryEntry, false) // control records are not applied
 		d.suppose(conventions.IndexesFromZero, true)
 	}
+	d.dropIndexOfRefusal()
 	if l.isZero(names.Index) && slices.Contains(stepsOfOneEntry, step) && l.result != spec.Fails {
 		d.countsFromZero(conventions.IndexesFromZero)
 	}
