@@ -19,7 +19,8 @@ type answerBook struct {
 	byID    map[answerKey]uint64 // the matchIndex of recent answers that have an id
 	forged  spec.Ref             // the first receipt that no send accounts for; 0 if there is none
 
-	early map[answerKey]receipt // the highest of those whose sends may still arrive
+	uncounted spec.Set              // the servers whose answers have arrived, and count only if their own lines show them
+	early     map[answerKey]receipt // the highest of those whose sends may still arrive
 }
 
 type answerKey struct {
@@ -67,6 +68,7 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 	mayLogOnlyRefusals := len(book.highest) == 0 && !l.knowsSent(m)
 	if l.group.WholeRun && !l.group.Apart && !mayLogOnlyRefusals { // it must not count towards a majority
 		m.Success = false
+		book.uncounted.Add(m.From)
 	}
 	return true
 }

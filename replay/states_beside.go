@@ -7,6 +7,9 @@ import (
 
 // checkMessagesOfState matches the two ends of the messages that stand beside a state, as unsent.go and answers.go do for events.
 func (l *lines) checkMessagesOfState(a *spec.Action, beside *hidden.Beside[spec.Message, spec.Entry]) {
+	if beside.Received.Success {
+		l.answers.uncounted.Add(beside.Received.From)
+	}
 	for _, end := range [...]spec.Action{{Kind: spec.Receive, Message: beside.Received}, {Kind: spec.Send, Message: beside.Sent}} {
 		end.Server, end.Ref, end.Flags = a.Server, a.Ref, a.Flags
 		l.followSends(&end)

@@ -23,7 +23,6 @@ type sendBook struct {
 	unsent  map[uint64]receipt // by fingerprint
 	held    map[spec.ID]uint64 // the highest index that each server has sent or acknowledged
 
-	senders    spec.Set                   // those whose votes or acknowledgements have arrived
 	showsStale [spec.NumMessageTypes]bool // by the type of its answer: a request of an earlier term has had a line
 }
 
@@ -84,9 +83,6 @@ func (l *lines) followTransit(t *transit, term uint64) {
 	isRequest := m.Type == spec.RequestVoteRequest || m.Type == spec.AppendEntriesRequest
 	isAnswer := m.Type == spec.RequestVoteResponse || m.Type == spec.AppendEntriesResponse
 	getsHeartbeat := m.Type == spec.HeartbeatRequest && !t.IsSend
-	if !t.IsSend && m.Success && m.From != spec.Nil {
-		b.senders.Add(m.From)
-	}
 	if b.isWhole && getsHeartbeat && m.Term < term { // its refusal has the later term
 		b.add(envelope(spec.AppendEntriesResponse, m.To, m.From, term))
 	}

@@ -141,7 +141,8 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 // it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
 	if c := &m.action.After; m.lineIsState && c.Has&HasSnapshot != 0 {
-		return n <= c.SnapshotIndex && (n <= m.MaxCommit || m.missing.causes) // unless lines are in order, the leader's commit may show later
+		isOwn := c.Role == Leader && c.SnapshotTerm == c.CurrentTerm                    // no other leader has had that entry
+		return !isOwn && n <= c.SnapshotIndex && (n <= m.MaxCommit || m.missing.causes) // unless lines are in order, the leader's commit may show later
 	}
 	return m.Group.OfStates && !s.leads() && n <= m.MaxCommit
 }

@@ -75,7 +75,11 @@ func (m *Machine) reportLostFormerCommit(s *server, former Bound, end uint64) {
 	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
 	m.becauseRestart(b, s)
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
-	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
+	if log, isKnown := m.committedLog(s, end+1); isKnown && m.hasAcknowledged(s, log, end+1) {
+		m.because(b, s.stored.arrival, "receives its acknowledgement")
+	} else {
+		b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
+	}
 	b.Help = "the server must store entries before it acknowledges them (Raft Figure 2)"
 	b.Fields = []Field{FieldLastIndex}
 	m.finish(b, sprintf("shows a log that ends at %d", m.written(end)))

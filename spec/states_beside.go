@@ -11,6 +11,9 @@ import "github.com/tracecheck/tracecheck/internal/hidden"
 // s has accepted one.
 func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 	beside := hidden.BesideOf(a)
+	if beside != nil {
+		m.noteArrivalBeside(s, &beside.Received)
+	}
 	if beside == nil || !beside.Received.isFromLeader() || beside.Received.Term < a.After.CurrentTerm {
 		return false
 	}
@@ -24,6 +27,19 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 		m.checkHadPrev(s, r)
 	}
 	return accepts
+}
+
+// noteArrivalBeside takes a message that s receives. If that acknowledges entries of s, its sender has promised to have stored them.
+func (m *Machine) noteArrivalBeside(s *server, msg *Message) {
+	isAck := msg.Type == AppendEntriesResponse && msg.Success && msg.Has&MsgMatch != 0 && msg.From != s.id
+	if isAck && m.leaderOf(msg.Term) == s.id {
+		m.server(msg.From).stored.acknowledge(m.leaderLog(msg.Term, msg.Match), m.by)
+	}
+}
+
+// hasAcknowledged reports whether a leader has got the acknowledgement of s for an entry of a log.
+func (m *Machine) hasAcknowledged(s *server, log Tip, index uint64) bool {
+	return index <= s.stored.acknowledged.Index && m.Lineage.Same(log, s.stored.acknowledged, index) == Holds
 }
 
 // checkHadPrev is the consistency check for a request that s has accepted since its previous state.

@@ -50,7 +50,11 @@ func (m *Machine) checkKeepsShown(s *server, c *State) {
 		b.Message = sprintf("server %s restarted without %s, which its last state shows", m.Name(s.id), lost)
 		m.Because(b, s.lines.last, s.id, "shows "+lost)
 		b.Allowed = "a restart with " + lost
-		b.Doubt(`that state was ahead of its disk; then show the disk under "stored"`)
+		if rule == RestartKeepsLog && m.hasAcknowledged(s, Tip{was.LastIndex, m.Lineage.Find(was.LastTerm)}, c.LastIndex+1) {
+			m.because(b, s.stored.arrival, "receives its acknowledgement")
+		} else {
+			b.Doubt(`that state was ahead of its disk; then show the disk under "stored"`)
+		}
 		b.Fields = []Field{FieldTerm, FieldLastIndex}
 		m.finish(b, "restarts without it")
 	}

@@ -19,11 +19,15 @@ type shownDisk struct {
 	lastVote ballot // the last vote that any state has shown as stored
 
 	unstored []ballot // the votes for others that the server has had only in memory
+
+	acknowledged Tip  // the last entry whose acknowledgement has reached a leader beside its state; see states_beside.go
+	arrival      Mark // that line
 }
 
-func (d *shownDisk) show(disk *State, by Mark) { d.State, d.by = *disk, by }
-func (d *shownDisk) showVote(vote ballot)      { d.lastVote = vote }
-func (d *shownDisk) forget()                   { d.State = State{} }
+func (d *shownDisk) show(disk *State, by Mark)  { d.State, d.by = *disk, by }
+func (d *shownDisk) showVote(vote ballot)       { d.lastVote = vote }
+func (d *shownDisk) acknowledge(t Tip, by Mark) { d.acknowledged, d.arrival = t, by }
+func (d *shownDisk) forget()                    { d.State = State{} }
 
 // store records what a line shows to be on the disk of s, and delivers the answers that have waited for it.
 func (m *Machine) store(s *server, disk *State) {

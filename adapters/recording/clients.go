@@ -25,13 +25,16 @@ type applies struct {
 
 // follow takes a step that another reader has made of a line without a whole state.
 func (seen *applies) follow(a *spec.Action) {
-	if a.Kind != spec.Send && a.Kind != spec.Receive {
+	if a.Kind == spec.Apply {
 		seen.unnamed = spec.Any
 	}
 }
 
 // readEntryOfAction gives the state that entry.
 func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
+	if !r.g.hasLeader && r.role == spec.Follower {
+		r.g.bootstrapped = max(r.g.bootstrapped, r.a.After.LastIndex)
+	}
 	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart:
 		*seen = applies{}
@@ -120,7 +123,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	switch {
 	case !r.g.appliesEach:
 	case s.Has&spec.HasApplied != 0:
-		beside.Applied = max(earlier.last, s.AppliedIndex, now.SnapshotIndex)
+		beside.Applied = max(earlier.last, r.g.bootstrapped, s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}

@@ -52,5 +52,5 @@ func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	likeness := r.likenessOf(rec, 0, e)
 	beside.IsAsLogged = likeness != entry.Printed
-	beside.MayBeReworded = cmp.Or(beside.MayBeReworded, !g.appliesAsLogged, likeness == entry.Beginning)
+	beside.MayBeReworded = cmp.Or(beside.MayBeReworded, !g.appliesAsLogged, likeness == entry.Open)
 }

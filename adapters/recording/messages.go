@@ -126,15 +126,28 @@ func (r *stateReader) noteUnreadCommit(text []byte) {
 	}
 }
 
-// withoutOfferedSnapshot returns a state without the snapshot of its message, whose keys may be those by which other programs show their own.
-func (l *line) withoutOfferedSnapshot(g *group) *line {
-	const ofSnapshot = 1<<keySnapshotIndex | 1<<keySnapshotTerm
-	if !l.hasMessage || l.keys&ofSnapshot == 0 || (l.documented|g.shownKeys)&ofSnapshot != 0 {
+// withoutOffer returns a state without the snapshot or the candidate's log in its message, whose keys may be those by which other programs
+// show their own.
+func (l *line) withoutOffer(g *group) *line {
+	const ofSnapshot, ofEnd keys = 1<<keySnapshotIndex | 1<<keySnapshotTerm, 1<<keyLastIndex | 1<<keyLastTerm
+	if !l.hasMessage {
+		return l
+	}
+	offered := ofSnapshot &^ (l.documented | g.shownKeys)
+	if l.has(keyLog) && g.shownKeys.has(keyLog) && g.shownKeys&ofEnd == 0 {
+		offered |= ofEnd
+	}
+	if l.keys&offered == 0 {
 		return l
 	}
 	own := *l
 	own.layout = new(*l.layout)
-	own.keys &^= ofSnapshot
+	own.keys, own.documented = own.keys&^offered, own.documented&^offered
+	for k := range numKeys {
+		if offered.has(k) {
+			own.numbers[k] = 0
+		}
+	}
 	return &own
 }
 

@@ -37,14 +37,15 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 // followRoles takes the actions that depend on a role which no state shows any more, or none at all.
 func (r *stateReader) followRoles(rec *ingest.Record) {
 	s, resigns := r.s, r.hasOnlyLabel("Resign")
-	if resigns && r.g.hasMessages && s.hasNoLeadership && r.role < spec.Candidate {
+	endsCampaign := s.Role == spec.Candidate // a program may have one name for every step down
+	if resigns && r.g.hasMessages && s.hasNoLeadership && r.role != spec.Leader && !endsCampaign {
 		r.raise("Resign of a follower", rec.Ref, r.g.NameOf(r.a.Server)+" resigns, although it does not lead")
 	}
 	startsEmpty := s.Has == 0 && r.a.After.LastIndex == 0
 	switch {
-	case r.role >= spec.Candidate: // a program may have one name for every step down
+	case r.role == spec.Leader:
 		s.hasNoLeadership = false
-	case resigns, startsEmpty, r.a.Kind == spec.Restart: // until then, the line of its Resign may be late
+	case resigns, startsEmpty, r.a.Kind == spec.Timeout, r.a.Kind == spec.Restart: // until then, the line of its Resign may be late
 		s.hasNoLeadership = true
 	}
 	change := suffrages[r.onlyLabel()]

@@ -83,7 +83,7 @@ func (r *reader) hasOtherVoters(g *group, config string) bool {
 // followNamedChange takes the name of an action beside a state, if that is a step in a change of the voters.
 func (r *stateReader) followNamedChange() {
 	switch {
-	case r.isAction && r.hasOnlyLabel("ChangeConfiguration"):
+	case r.hasOnlyLabel("ChangeConfiguration"):
 		r.g.noteVoterChange()
 	case r.g.hasConfigs && r.hasOnlyLabel("Apply") && r.precedesVoters(): // ApplyConfiguration may have a line of its own
 		r.a.After.AppliedIndex--

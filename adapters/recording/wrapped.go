@@ -53,7 +53,8 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	// An event names its server and its step itself, and the state within it may be the one before that step.
 	namesStep := func(title string) bool { return names.EventOf(object.Get(title).Str).Step > names.Observe }
 	isEvent := !strings.HasPrefix(p.paths[keyServer], prefix) && slices.ContainsFunc(p.titles, namesStep)
-	if p.hasBasicKeys() && (!isEvent || p.hasStateAfter) {
+	hasVoters := p.keys&ofEveryState == ofEveryState && p.keys&ofLog != 0 && p.has(keyConfig) // which no search would find
+	if (p.hasBasicKeys() || hasVoters) && (!isEvent || p.hasStateAfter) {
 		p.wrapper, p.isBare = strings.Clone(wrapper), true
 	}
 }

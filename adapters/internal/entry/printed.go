@@ -2,6 +2,7 @@ package entry
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
@@ -16,13 +17,17 @@ type Likeness uint8
 
 // The likenesses, from the weakest.
 const (
-	Unlike    Likeness = iota
-	Beginning          // it is cut without a mark, which a faulty program may do as well as a logger
-	Printed            // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
+	Unlike  Likeness = iota
+	Open             // it is cut without a mark, as a faulty program may do too, or it is marked and begins otherwise
+	Printed          // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
 )
 
-// Note remembers the first copy of an entry, and compares nothing.
-func (all *Copies) Note(e spec.Entry, c *Contents) { all.findOrAddCopy(&e, c) }
+// Note remembers the first copy of an entry, unless a later leader has one at its index. It compares nothing.
+func (all *Copies) Note(e spec.Entry, c *Contents) {
+	if known := all.placeOfCopy(e.Index); known.index != e.Index || known.term <= e.Term {
+		all.findOrAddCopy(&e, c)
+	}
+}
 
 // At returns the contents of the latest first copy at an index. They are empty if none is kept.
 func (all *Copies) At(index uint64) *Contents {
@@ -34,9 +39,6 @@ func (all *Copies) At(index uint64) *Contents {
 
 // LikenessOf compares a printed command with that of c.
 func (c *Contents) LikenessOf(printed *Contents) Likeness {
-	if c.command == "" || c.key+c.value != "" {
-		return Unlike
-	}
 	return likeness(gjson.Parse(c.command), gjson.Parse(printed.command))
 }
 
@@ -48,18 +50,20 @@ func likeness(whole, printed gjson.Result) Likeness {
 		return likenessOfFields(whole.Map(), printed.Map())
 	case printed.Type != gjson.String:
 		return Unlike
-	case whole.Type != gjson.String:
+	case whole.Exists() && whole.Type != gjson.String:
 		return Printed
 	}
 	stem, _, isMarked := strings.Cut(strings.Replace(printed.Str, "…", "...", 1), "...")
+	stem = strings.TrimRight(stem, string(utf8.RuneError))                     // a cut may split a character
 	mayGoOn := len(whole.Raw) >= maxText && strings.HasPrefix(stem, whole.Str) // only its beginning is kept
+	isBeginning := whole.Exists() && (strings.HasPrefix(whole.Str, stem) || mayGoOn)
 	switch {
-	case !strings.HasPrefix(whole.Str, stem) && !mayGoOn:
-		return Unlike
-	case isMarked:
+	case isMarked && isBeginning:
 		return Printed
+	case isMarked, isBeginning:
+		return Open
 	}
-	return Beginning
+	return Unlike
 }
 
 func likenessOfFields(whole, printed map[string]gjson.Result) Likeness {

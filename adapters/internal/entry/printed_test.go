@@ -17,13 +17,14 @@ func TestLikeness(t *testing.T) {
 	}{
 		{`"put a=1"`, `"put a=2"`, Unlike},
 		{`"put a=1"`, `"put a=12"`, Unlike},
-		{`"put a=12"`, `"put a=1"`, Beginning},
+		{`"put a=12"`, `"put a=1"`, Open},
 		{`"put a=12"`, `"put..."`, Printed},
 		{`"put a=12"`, `"put…12"`, Printed},
-		{`"put a=12"`, `"del..."`, Unlike},
+		{`"put a=12"`, `"del..."`, Open},
 		{`"` + long + `"`, `"` + long[9:] + `..."`, Printed},
-		{`"` + long + `"`, `"y` + long[9:] + `..."`, Unlike},
+		{`"` + long + `"`, `"y` + long[9:] + `..."`, Open},
 		{`{"k":"a","v":1}`, `"{a 1}"`, Printed},
+		{`"put 日本"`, "\"put 日\xe6...\"", Printed},
 		{`7`, `"7"`, Printed},
 		{`7`, `8`, Unlike},
 		{`{"k":"a","v":0}`, `{"k":"a"}`, Printed},
@@ -41,6 +42,8 @@ func TestLikeness(t *testing.T) {
 		}
 		all.Note(spec.Entry{Index: 3, Term: 1}, contents(c.logged))
 		assert.Equal(t, c.want, all.At(3).LikenessOf(contents(c.printed)), "%.40s as %.40s", c.logged, c.printed)
-		assert.Equal(t, Unlike, all.At(3+maxCopies).LikenessOf(contents(c.printed)), "no copy is kept")
+		assert.NotEqual(t, Printed, all.At(3+maxCopies).LikenessOf(contents(c.printed)), "no copy is kept")
+		all.Note(spec.Entry{Index: 3}, contents(`"of a deposed leader"`))
+		assert.Equal(t, c.want, all.At(3).LikenessOf(contents(c.printed)))
 	}
 }

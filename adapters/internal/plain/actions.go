@@ -43,7 +43,7 @@ func (l *line) hasKeysOfAction() bool {
 
 // showsMessage reports whether the line has the peer and the term of a message, beside the term of its server.
 func (l *line) showsMessage() bool {
-	hasTwoTerms := l.has(names.Term) && l.hasAny(names.MessageTerm, names.ReplyTerm)
+	hasTwoTerms := l.has(names.Term) && l.has(names.MessageTerm)
 	if l.has(names.OwnTerm) {
 		hasTwoTerms = l.has(names.MessageTerm) || l.has(names.ReplyTerm) || l.has(names.Term)
 	}
@@ -209,7 +209,7 @@ func (d *decoder) receivesAnswer(x *exchange) {
 // testFirstAcknowledgement doubts a commit that has come before it. The machine could not know then that arrivals have lines.
 func (d *decoder) testFirstAcknowledgement(x *exchange) {
 	s := d.s
-	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts)
+	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts) && !d.hidesReach()
 	needsOthers := s.backed == s.term                                                          // a lone voter does not
 	mayFollowOthers := d.holds(conventions.States) && conventions.NamesActions(&d.c.Recording) // before those states, or beside them
 	if isFirst && needsOthers && !mayFollowOthers && !d.c.commitsOnArrival && s.commit > s.inherited && x.result == spec.Holds {

@@ -55,7 +55,7 @@ func (d *decoder) loadBeforeApply(last uint64) {
 	if l.has(names.FirstIndex) && !l.mayShowStartOfLog() {
 		first = d.position(names.FirstIndex)
 	}
-	if first <= s.lastApply+1 || !d.isAction() {
+	if first <= s.lastApply+1 || !d.c.WholeRun {
 		return
 	}
 	d.noteShownSnapshot()

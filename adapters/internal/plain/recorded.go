@@ -255,10 +255,18 @@ func (d *decoder) testAppendedEntries(was recordedState) {
 	}
 }
 
+// termOfOwnSnapshot returns 0 if the line has that key only for its message.
+func (l *line) termOfOwnSnapshot() uint64 {
+	if l.mayOfferSnapshot(l.paths[names.SnapshotTerm]) && !l.mayOfferSnapshot(l.paths[names.SnapshotIndex]) {
+		return 0
+	}
+	return l.number[names.SnapshotTerm]
+}
+
 // followSnapshot adds a new snapshot of entries that the server has held. Any other one comes from a leader, or from its disk.
 func (d *decoder) followSnapshot(was recordedState) {
 	l := d.l
-	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.number[names.SnapshotTerm]}
+	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.termOfOwnSnapshot()}
 	d.s.recorded.snapshot = now
 	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess
 	hasNoSender := was.leads && d.s.recorded.leads || l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed

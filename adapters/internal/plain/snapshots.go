@@ -75,13 +75,16 @@ func (d *decoder) takesSnapshot(c spec.State) {
 // the server in the state c cannot have taken that snapshot, and an earlier line has shown it. k has its index.
 func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	l, s := d.l, d.s
-	if k == names.NoKey || !d.isAction() {
+	if k == names.NoKey || !d.c.WholeRun {
 		return false
 	}
 	index, term := d.position(k), max(c.CurrentTerm, s.term)
 	about := subject{kind: snapshotAt, index: index}
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
+	if !d.isAction() { // a program may have another name for its own snapshots
+		return false
+	}
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
 	isUncommitted := index > s.commit || hasJustStored
 	skipsCommands := earlier.value > s.lastApply && d.contents.applyForm != form{}

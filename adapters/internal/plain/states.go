@@ -323,7 +323,8 @@ func (d *decoder) rememberRole(a *spec.Action) {
 func (d *decoder) observe(c spec.State) {
 	l, s := d.l, d.s
 	if l.title == "" {
-		d.c.OfStates = d.c.OfStates || !d.recordsActions
+		isInitial := d.c.WholeRun && c.CurrentTerm == 0 // actions may follow it
+		d.c.OfStates = d.c.OfStates || !d.recordsActions && !isInitial
 		if d.recordsActions && d.takesEntriesUnasked(c) { // as under an unknown label
 			d.hidesRequests()
 		}
