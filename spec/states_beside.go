@@ -32,7 +32,7 @@ func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 // noteArrivalBeside takes a message that s receives. If that acknowledges entries of s, its sender has promised to have stored them.
 func (m *Machine) noteArrivalBeside(s *server, msg *Message) {
 	isAck := msg.Type == AppendEntriesResponse && msg.Success && msg.Has&MsgMatch != 0 && msg.From != s.id
-	if isAck && m.leaderOf(msg.Term) == s.id {
+	if isAck && m.leaderOf(msg.Term) == s.id && !m.Group.Apart { // among several files, it may have followed a restart
 		m.server(msg.From).stored.acknowledge(m.leaderLog(msg.Term, msg.Match), m.by)
 	}
 }

@@ -24,8 +24,9 @@ type applies struct {
 }
 
 // follow takes a step that another reader has made of a line without a whole state.
-func (seen *applies) follow(a *spec.Action) {
-	if a.Kind == spec.Apply {
+func (seen *applies) follow(a *spec.Action, g *group) {
+	mayLoadSnapshot := a.Kind == spec.Observe && g.Conventions.Holds(conventions.Compaction)
+	if a.Kind == spec.Apply || a.Kind == spec.InstallSnapshot || mayLoadSnapshot {
 		seen.unnamed = spec.Any
 	}
 }
@@ -123,7 +124,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	switch {
 	case !r.g.appliesEach:
 	case s.Has&spec.HasApplied != 0:
-		beside.Applied = max(earlier.last, r.g.bootstrapped, s.AppliedIndex, now.SnapshotIndex)
+		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}

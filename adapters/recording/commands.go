@@ -35,8 +35,14 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 	r.g.sendsAsLogged = r.g.sendsAsLogged || slices.ContainsFunc(entries, r.isAsLogged)
 	for i := range entries {
 		e := &entries[i]
-		e.HasHash = r.g.sendsAsLogged && hasCommand(*e) && r.likenessOf(rec, i, *e) == entry.Unlike // the follower shows what it has got
-		if !e.HasHash || r.has(keyLog) {                                                            // that log knows better
+		if e.HasHash = r.g.sendsAsLogged && hasCommand(*e); e.HasHash {
+			likeness := r.likenessOf(rec, i, *e)
+			e.HasHash = likeness == entry.Unlike // otherwise the follower shows what it has got
+			if likeness == entry.Cut {
+				r.raise("cut command", rec.Ref, "this request has a shortened command, and that in the log begins otherwise; write both alike")
+			}
+		}
+		if !e.HasHash || r.has(keyLog) { // that log knows better
 			e.Kind = spec.UnknownEntry
 		}
 	}
@@ -52,5 +58,5 @@ func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	likeness := r.likenessOf(rec, 0, e)
 	beside.IsAsLogged = likeness != entry.Printed
-	beside.MayBeReworded = cmp.Or(beside.MayBeReworded, !g.appliesAsLogged, likeness == entry.Open)
+	beside.MayBeReworded = cmp.Or(beside.MayBeReworded, !g.appliesAsLogged, likeness != entry.Unlike)
 }

@@ -133,7 +133,7 @@ func (l *line) withoutOffer(g *group) *line {
 	if !l.hasMessage {
 		return l
 	}
-	offered := ofSnapshot &^ (l.documented | g.shownKeys)
+	offered := ofSnapshot &^ (l.documented | g.respeltKeys)
 	if l.has(keyLog) && g.shownKeys.has(keyLog) && g.shownKeys&ofEnd == 0 {
 		offered |= ofEnd
 	}

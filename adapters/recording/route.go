@@ -52,8 +52,9 @@ func (r *reader) isEvent(l *line) bool {
 	if l.shape == ofState && r.hasSharedKeys && !r.opening.isWholeRun { // elsewhere, the reader of events would check less
 		return false
 	}
-	isUndeclared := r.in.Groups.WholeRun && r.in.Headers.Lines == 0 // only a header says that a program's own names are mere labels
-	return l.isEvent || l.hasMessage && isUndeclared || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
+	isUndeclared := r.in.Groups.WholeRun && r.in.Headers.Lines == 0                                                // only a header says that a program's own names are mere labels
+	hasOnlyVoters := r.first == ofEvent && l.has(keyConfig) && l.hasOwnTerm && l.labels != [len(l.labels)]string{} // that reader has yielded only to follow those
+	return l.isEvent || (l.hasMessage || hasOnlyVoters) && isUndeclared || (saysMore || isExact) && !r.beginsWithLog && r.opening.isOpen
 }
 
 // needsEvents reports whether a line has values that the reader of its shape would refuse or drop, and that of events takes.
@@ -111,7 +112,9 @@ func (r *reader) noteRecording(l *line, text []byte) {
 	if isStep := l.shape != ofHeader && l.shape != ofOther; isStep && !r.hasBegun {
 		r.beginsWithLog = l.numbers[keySnapshotIndex] > 0 || gjson.Get(l.text(keyLog), "#(term>0)").Exists()
 		r.hasBegun = r.beginsWithLog || l.role != spec.Follower
-		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !l.isAction && !l.hasMessage
+		startsLate := l.hasOnlyLabel("Restart") && l.numbers[keyTerm] > 1 // events would need a profile for that
+		mayBeEvents := l.isAction && !startsLate || l.hasMessage
+		isBootstrapped = r.beginsWithLog && r.opening.isWholeRun && !mayBeEvents
 	}
 	r.hasSharedKeys = r.hasSharedKeys || l.keys&ofBothReaders != 0 && !r.areEvents[ofState]
 	switch {

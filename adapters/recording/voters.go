@@ -32,7 +32,8 @@ func (r *reader) followVoters(l *line) {
 // parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change, or an earlier one has been a state.
 func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
 	mayBeNestedEvent := r.readsNestedEvents() || r.first == ofEvent && r.isWholeRun() // without a header, "after.log" selects the reader of events
-	if r.keepsStates && r.wrapper == "after" || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
+	hasStatesAfter := r.wrapper == "after" || r.heads != nil && r.heads.StatesAreAfter
+	if r.keepsStates && hasStatesAfter || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
 		o := nestedFormat.Parse(jsonline.View(rec.Data))
 		if o.Syntax == jsonline.Valid && o.Fields.shape == ofState {
 			if !r.keepsStates {

@@ -17,9 +17,10 @@ type Likeness uint8
 
 // The likenesses, from the weakest.
 const (
-	Unlike  Likeness = iota
-	Open             // it is cut without a mark, as a faulty program may do too, or it is marked and begins otherwise
-	Printed          // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
+	Unlike    Likeness = iota
+	Cut                // it ends in an ellipsis, and begins otherwise, as when a logger quotes or trims it
+	Beginning          // it is cut without a mark, which a faulty program may do as well as a logger
+	Printed            // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
 )
 
 // Note remembers the first copy of an entry, unless a later leader has one at its index. It compares nothing.
@@ -53,15 +54,18 @@ func likeness(whole, printed gjson.Result) Likeness {
 	case whole.Exists() && whole.Type != gjson.String:
 		return Printed
 	}
-	stem, _, isMarked := strings.Cut(strings.Replace(printed.Str, "…", "...", 1), "...")
+	text := strings.ReplaceAll(printed.Str, "…", "...")
+	stem, _, isMarked := strings.Cut(text, "...")
 	stem = strings.TrimRight(stem, string(utf8.RuneError))                     // a cut may split a character
 	mayGoOn := len(whole.Raw) >= maxText && strings.HasPrefix(stem, whole.Str) // only its beginning is kept
 	isBeginning := whole.Exists() && (strings.HasPrefix(whole.Str, stem) || mayGoOn)
 	switch {
 	case isMarked && isBeginning:
 		return Printed
-	case isMarked, isBeginning:
-		return Open
+	case isBeginning:
+		return Beginning
+	case strings.HasSuffix(text, "..."):
+		return Cut
 	}
 	return Unlike
 }
