@@ -23,11 +23,11 @@ type applies struct {
 	isInCopies  bool   // the last such line has been sent again
 }
 
-// follow takes a step that another reader has made of a line without a whole state.
-func (seen *applies) follow(a *spec.Action, g *group) {
-	mayLoadSnapshot := a.Kind == spec.Observe && g.Conventions.Holds(conventions.Compaction)
+// followApplies takes a step that another reader has made of a line without a whole state.
+func (s *server) followApplies(a *spec.Action, g *group) {
+	mayLoadSnapshot := a.Kind == spec.Observe && s.Role != spec.Leader && g.Conventions.Holds(conventions.Compaction)
 	if a.Kind == spec.Apply || a.Kind == spec.InstallSnapshot || mayLoadSnapshot {
-		seen.unnamed = spec.Any
+		s.applies.unnamed = max(s.applies.unnamed, cmp.Or(a.Index, spec.Any))
 	}
 }
 

@@ -54,20 +54,29 @@ func likeness(whole, printed gjson.Result) Likeness {
 	case whole.Exists() && whole.Type != gjson.String:
 		return Printed
 	}
-	text := strings.ReplaceAll(printed.Str, "…", "...")
-	stem, _, isMarked := strings.Cut(text, "...")
-	stem = strings.TrimRight(stem, string(utf8.RuneError))                     // a cut may split a character
+	stem, isMarked := BeforeEllipsis(printed.Str)
 	mayGoOn := len(whole.Raw) >= maxText && strings.HasPrefix(stem, whole.Str) // only its beginning is kept
 	isBeginning := whole.Exists() && (strings.HasPrefix(whole.Str, stem) || mayGoOn)
 	switch {
+	case isMarked && strings.Contains(whole.Str, stem+"..."): // the command has that ellipsis itself
+		return Unlike
 	case isMarked && isBeginning:
 		return Printed
 	case isBeginning:
 		return Beginning
-	case strings.HasSuffix(text, "..."):
+	case strings.HasSuffix(printed.Str, "..."), strings.HasSuffix(printed.Str, "…"):
 		return Cut
 	}
 	return Unlike
+}
+
+// BeforeEllipsis returns what a logger has kept of the beginning of a text, and whether it has marked a cut.
+func BeforeEllipsis(text string) (stem string, isMarked bool) {
+	stem, _, isMarked = strings.Cut(strings.Replace(text, "…", "...", 1), "...")
+	if isMarked { // the mark may stand in brackets, and a cut may split a character
+		stem = strings.TrimRight(stem, " [("+string(utf8.RuneError))
+	}
+	return stem, isMarked
 }
 
 func likenessOfFields(whole, printed map[string]gjson.Result) Likeness {

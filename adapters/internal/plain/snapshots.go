@@ -82,7 +82,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	about := subject{kind: snapshotAt, index: index}
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
-	if !d.isAction() && !l.has(names.Applied) { // a program may have another name for its own snapshots
+	if !d.isAction() && l.title != "snapshot" { // a program may have another name for its own snapshots
 		return false
 	}
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
