@@ -46,6 +46,9 @@ func (l *lines) checkAnswer(a *spec.Action) (forged bool) {
 		book.add(key, m)
 		return false
 	}
+	if m.Type == spec.AppendEntriesResponse && m.Has&spec.MsgMatch == 0 { // only its sender's lines say what it acknowledges
+		book.uncounted.Add(m.From)
+	}
 	if !l.lacksSend(m) {
 		return false
 	}

@@ -26,7 +26,10 @@ type applies struct {
 // followApplies takes a step that another reader has made of a line without a whole state.
 func (s *server) followApplies(a *spec.Action, g *group) {
 	mayLoadSnapshot := a.Kind == spec.Observe && s.Role != spec.Leader && g.Conventions.Holds(conventions.Compaction)
-	if a.Kind == spec.Apply || a.Kind == spec.InstallSnapshot || mayLoadSnapshot {
+	switch {
+	case a.Kind == spec.Apply, mayLoadSnapshot: // an Apply may be a batch
+		s.applies.unnamed = spec.Any
+	case a.Kind == spec.InstallSnapshot:
 		s.applies.unnamed = max(s.applies.unnamed, cmp.Or(a.Index, spec.Any))
 	}
 }

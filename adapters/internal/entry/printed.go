@@ -54,12 +54,10 @@ func likeness(whole, printed gjson.Result) Likeness {
 	case whole.Exists() && whole.Type != gjson.String:
 		return Printed
 	}
-	stem, isMarked := BeforeEllipsis(printed.Str)
+	stem, isMarked := beforeEllipsis(printed.Str, whole.Str)
 	mayGoOn := len(whole.Raw) >= maxText && strings.HasPrefix(stem, whole.Str) // only its beginning is kept
 	isBeginning := whole.Exists() && (strings.HasPrefix(whole.Str, stem) || mayGoOn)
 	switch {
-	case isMarked && strings.Contains(whole.Str, stem+"..."): // the command has that ellipsis itself
-		return Unlike
 	case isMarked && isBeginning:
 		return Printed
 	case isBeginning:
@@ -70,13 +68,13 @@ func likeness(whole, printed gjson.Result) Likeness {
 	return Unlike
 }
 
-// BeforeEllipsis returns what a logger has kept of the beginning of a text, and whether it has marked a cut.
-func BeforeEllipsis(text string) (stem string, isMarked bool) {
-	stem, _, isMarked = strings.Cut(strings.Replace(text, "…", "...", 1), "...")
-	if isMarked { // the mark may stand in brackets, and a cut may split a character
-		stem = strings.TrimRight(stem, " [("+string(utf8.RuneError))
+// beforeEllipsis returns what a logger has kept of the beginning of a whole text, and whether it has marked a cut.
+func beforeEllipsis(printed, whole string) (stem string, isMarked bool) {
+	at := max(strings.LastIndex(printed, "..."), strings.LastIndex(printed, "…"))
+	if at < 0 || strings.HasPrefix(whole, printed[:at+len("...")]) { // the whole text may have an ellipsis itself; either kind has three bytes
+		return printed, false
 	}
-	return stem, isMarked
+	return strings.TrimRight(printed[:at], " [("+string(utf8.RuneError)), true // the mark may stand in brackets, and a cut may split a character
 }
 
 func likenessOfFields(whole, printed map[string]gjson.Result) Likeness {

@@ -23,6 +23,7 @@ func TestLikeness(t *testing.T) {
 		{`"put a=12"`, `"put…12"`, Printed},
 		{`"put a=12"`, `"del..."`, Cut},
 		{`"put a=12"`, `"wait... go"`, Unlike},
+		{`"wait... go on"`, `"wait... go..."`, Printed},
 		{`"wait... stop"`, `"wait... go"`, Unlike},
 		{`"` + long + `"`, `"` + long[9:] + `..."`, Printed},
 		{`"` + long + `"`, `"y` + long[9:] + `..."`, Cut},

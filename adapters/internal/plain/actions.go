@@ -210,8 +210,8 @@ func (d *decoder) receivesAnswer(x *exchange) {
 func (d *decoder) testFirstAcknowledgement(x *exchange) {
 	s := d.s
 	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts) && !d.hidesReach()
-	needsOthers := s.backed == s.term                                                          // a lone voter does not
-	mayFollowOthers := d.holds(conventions.States) && conventions.NamesActions(&d.c.Recording) // before those states, or beside them
+	needsOthers := s.backed == s.term              // a lone voter does not
+	mayFollowOthers := d.holds(conventions.States) // before those states, or beside them
 	if isFirst && needsOthers && !mayFollowOthers && !d.c.commitsOnArrival && s.commit > s.inherited && x.result == spec.Holds {
 		d.raise("early commit", fmt.Sprintf("%s has committed entry %d before its first acknowledgement arrives; if that line is written late, write it before the commit",
 			d.c.NameOf(s.id), s.commit))
