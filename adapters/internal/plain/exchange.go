@@ -64,6 +64,12 @@ func (d *decoder) exchange() *exchange {
 	if sendsRequest && l.has(names.Success) { // "ok" only says that the request has left
 		x.result = e.Result
 	}
+	if l.has(names.Rejected) && e.Receives && !e.Response { // no request says that it is rejected, so a handler that has said so shows its answers
+		d.use.showsRejections = d.use.showsRejections || x.result == spec.Fails
+		if d.use.showsRejections {
+			x.result = cmp.Or(x.result, spec.Holds)
+		}
+	}
 	x.answer = e.Response || x.result != spec.Unknown
 	d.findPeer(x)
 	// A leader that "receives a heartbeat" of a follower gets the answer.
