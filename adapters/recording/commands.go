@@ -27,7 +27,14 @@ func (r *stateReader) likenessOf(rec *ingest.Record, place int, e spec.Entry) en
 		return entry.Unlike
 	}
 	printed := r.events.CommandBeside(rec, r.a, place)
-	return max(r.g.copies.At(e.Index).LikenessOf(printed), r.g.created.At(e.Index).LikenessOf(printed))
+	logged, created := r.g.copies.At(e.Index), r.g.created.At(e.Index)
+	switch {
+	case created.Hash() == 0:
+		return logged.LikenessOf(printed)
+	case logged.Hash() == 0:
+		return created.LikenessOf(printed)
+	}
+	return max(logged.LikenessOf(printed), created.LikenessOf(printed))
 }
 
 // compareSent takes the entries of a leader's request.
@@ -39,7 +46,7 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 			likeness := r.likenessOf(rec, i, *e)
 			e.HasHash = likeness == entry.Unlike // otherwise the follower shows what it has got
 			if likeness == entry.Cut {
-				r.raise("cut command", rec.Ref, "this request has a shortened command, and that in the log begins otherwise; write both alike")
+				r.raise("cut command", rec.Ref, entry.WhyCut)
 			}
 		}
 		if !e.HasHash || r.has(keyLog) { // that log knows better

@@ -111,11 +111,11 @@ var nativeAmongEvents = adapters.Mistake{
 }
 
 // followWrappers takes one of the first lines. If events have their states under some key, a line with an unknown event has too.
-func (o *opening) followWrappers(l *line, text []byte) {
+func (o *opening) followWrappers(l *line, text []byte, isEvent bool) {
 	switch {
 	case l.shape == ofState && l.wrapper != "":
 		o.stateWrapper = l.wrapper
-	case l.shape == ofEvent && o.eventWrapper == "" && o.events < openingStates:
+	case isEvent && o.eventWrapper == "" && o.events < openingStates:
 		o.events++
 		if paths := objectsWithRole(gjson.ParseBytes(text), "", 0); len(paths) > 0 {
 			o.eventWrapper = strings.Clone(paths[len(paths)-1]) // "after" follows "before"

@@ -53,7 +53,7 @@ func (r *reader) survey(l *line, text []byte) {
 	o.isWholeRun = o.isWholeRun || r.in.Groups.WholeRun || l.shape == ofHeader && gjson.GetBytes(text, "wholeRun").Bool()
 	r.noteRecording(l, text)
 	if o.isOpen && o.isWholeRun {
-		o.followWrappers(l, text)
+		o.followWrappers(l, text, l.shape == ofEvent || l.shape == ofAction && r.hasNestedEvents)
 	}
 	if !o.isOpen || l.shape != ofState {
 		return
@@ -132,7 +132,7 @@ func (r *reader) LookAhead(head [][]byte) {
 
 // followContradiction makes events of a recording that has one. One file of several stays a recording, since the readers of the others would not follow.
 func (r *reader) followContradiction() {
-	needsStates := r.beginsWithLog || r.hasSharedKeys // the reader of events does not look for those under a wrapper
+	needsStates := r.beginsWithLog || r.hasSharedKeys && r.opening.eventWrapper != "after" // the reader of events looks for those under no other wrapper
 	if (r.opening.hasContradiction || r.opening.sharesWrapper() && !needsStates) && !r.in.IsMember {
 		r.keepsStates = false
 		r.noteEvent(ofState)

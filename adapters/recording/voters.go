@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -31,7 +32,7 @@ func (r *reader) followVoters(l *line) {
 
 // parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change, or an earlier one has been a state.
 func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
-	mayBeNestedEvent := r.readsNestedEvents() || r.first == ofEvent && r.isWholeRun() // without a header, "after.log" selects the reader of events
+	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || r.first == ofEvent || r.opening.eventWrapper == "after") // the last two have never looked native
 	hasStatesAfter := r.wrapper == "after" || r.heads != nil && r.heads.StatesAreAfter
 	if r.keepsStates && hasStatesAfter || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
 		o := nestedFormat.Parse(jsonline.View(rec.Data))
@@ -51,10 +52,10 @@ func (r *reader) changesNestedVoters(text string) bool {
 	if !strings.Contains(text, `"config"`) { // much faster than parsing
 		return false
 	}
-	values := gjson.GetMany(text, pathOfNestedVoters, "group", "action", "after.log")
+	values := gjson.GetMany(text, pathOfNestedVoters, "group", "action", "after.log", "event")
 	config, g := values[0], r.groupAt(r.events.Group(values[1].String()).Index)
 	conventions.NoteMayTurnToStates(&g.Recording)
-	beginsChange := values[2].Str == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
+	beginsChange := cmp.Or(values[2].Str, values[4].Str) == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
 	changes := config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
 	if changes && r.seen[ofEvent] { // their names stay actions
 		conventions.NoteActionName(&g.Recording)

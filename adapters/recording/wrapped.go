@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -45,7 +46,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
 	if p.hasStateAfter {
-		leaveToMessage(p.leaves[inner:], p.leaves[:inner], names.EventOf(object.Get("action").Str))
+		leaveToMessage(p.leaves[inner:], p.leaves[:inner], names.EventOf(cmp.Or(object.Get("action").Str, object.Get("event").Str)))
 	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
 	p.locate()

@@ -2,6 +2,7 @@ package entry
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
@@ -18,10 +19,20 @@ type Likeness uint8
 // The likenesses, from the weakest.
 const (
 	Unlike    Likeness = iota
-	Cut                // it ends in an ellipsis, and begins otherwise, as when a logger quotes or trims it
+	Cut                // it ends in an ellipsis, and differs in a mark or in the case, as when a logger quotes or trims it
 	Beginning          // it is cut without a mark, which a faulty program may do as well as a logger
 	Printed            // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
 )
+
+// WhyCut says why a command of the likeness [Cut] prevents a pass.
+const WhyCut = "this line has a shortened command, and that in the log begins otherwise; write both alike"
+
+// HasEllipsis reports whether a text may have a command that a logger has cut and marked.
+func HasEllipsis(text string) bool { return lastEllipsis(text) >= 0 }
+
+func lastEllipsis(text string) int {
+	return max(strings.LastIndex(text, "..."), strings.LastIndex(text, "…"))
+}
 
 // Note remembers the first copy of an entry, unless a later leader has one at its index. It compares nothing.
 func (all *Copies) Note(e spec.Entry, c *Contents) {
@@ -36,6 +47,14 @@ func (all *Copies) At(index uint64) *Contents {
 		return &first.contents
 	}
 	return new(Contents)
+}
+
+// Of is [Copies.At] for an entry whose term may be known. Another leader's entry at that index says nothing about it.
+func (all *Copies) Of(e spec.Entry) *Contents {
+	if e.Term != 0 && all.placeOfCopy(e.Index).term != e.Term {
+		return new(Contents)
+	}
+	return all.At(e.Index)
 }
 
 // LikenessOf compares a printed command with that of c.
@@ -57,20 +76,33 @@ func likeness(whole, printed gjson.Result) Likeness {
 	stem, isMarked := beforeEllipsis(printed.Str, whole.Str)
 	mayGoOn := len(whole.Raw) >= maxText && strings.HasPrefix(stem, whole.Str) // only its beginning is kept
 	isBeginning := whole.Exists() && (strings.HasPrefix(whole.Str, stem) || mayGoOn)
-	switch {
+	switch end := strings.TrimRight(printed.Str, "'\"`])"); {
 	case isMarked && isBeginning:
 		return Printed
 	case isBeginning:
 		return Beginning
-	case strings.HasSuffix(printed.Str, "..."), strings.HasSuffix(printed.Str, "…"):
+	case HasEllipsis(whole.Str), differsInLetter(whole.Str, stem): // the commands themselves have those, or it is plainly another
+	case strings.HasSuffix(end, "..."), strings.HasSuffix(end, "…"):
 		return Cut
 	}
 	return Unlike
 }
 
+// differsInLetter reports whether two texts part at a letter or a digit of each. A logger changes only marks, spaces and the case.
+func differsInLetter(a, b string) bool {
+	x, y := []rune(strings.ToLower(a)), []rune(strings.ToLower(b))
+	isPlain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	for i := range min(len(x), len(y)) {
+		if x[i] != y[i] {
+			return isPlain(x[i]) && isPlain(y[i])
+		}
+	}
+	return false
+}
+
 // beforeEllipsis returns what a logger has kept of the beginning of a whole text, and whether it has marked a cut.
 func beforeEllipsis(printed, whole string) (stem string, isMarked bool) {
-	at := max(strings.LastIndex(printed, "..."), strings.LastIndex(printed, "…"))
+	at := lastEllipsis(printed)
 	if at < 0 || strings.HasPrefix(whole, printed[:at+len("...")]) { // the whole text may have an ellipsis itself; either kind has three bytes
 		return printed, false
 	}

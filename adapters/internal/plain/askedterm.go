@@ -20,8 +20,11 @@ type askedTerms struct {
 // followAskedTerm takes each line before its steps are made.
 func (d *decoder) followAskedTerm() {
 	l, asked, e := d.l, &d.c.asked, d.l.event
-	own := l.number[names.OwnTerm]
-	if len(asked.of) > 0 && l.has(names.OwnTerm) {
+	own, showsOwn := l.number[names.OwnTerm], l.has(names.OwnTerm)
+	if !showsOwn && d.isRecorded() { // a whole state may call it "term"
+		own, showsOwn = l.recordedTerm(), true
+	}
+	if len(asked.of) > 0 && showsOwn {
 		mayHaveLostTerm := e.Step.Topic() == names.OfProcess // another rule judges that
 		if own >= asked.of[d.s.id] || mayHaveLostTerm {
 			delete(asked.of, d.s.id)
@@ -29,7 +32,7 @@ func (d *decoder) followAskedTerm() {
 			asked.isInDoubt = true
 		}
 	}
-	isBehindMessage := l.has(names.OwnTerm) && own < l.number[names.MessageTerm]
+	isBehindMessage := showsOwn && own < l.number[names.MessageTerm]
 	isUnmarkedVote := e.Step == names.RequestVote && !l.pre && d.isAction()
 	if isUnmarkedVote && isBehindMessage && !asked.isInDoubt {
 		d.noteAskedTerm(l.number[names.MessageTerm])

@@ -76,9 +76,9 @@ func (d *decoder) firstApplied(last uint64) (first uint64, isStated bool) {
 // mayBeBatch reports whether a line may apply several entries, since it skips some committed ones before the index last.
 func (d *decoder) mayBeBatch(last uint64) bool {
 	l, s := d.l, d.s
-	commit := max(d.position(names.Commit), s.commit)
+	commit := max(d.ownCommit(), s.commit)
 	switch {
-	case l.has(names.Commit):
+	case l.showsCommit():
 	case l.hasAny(names.FirstIndex, names.Count, names.Entries), !l.has(names.Index): // it shows its batch, and a follower's commit needs no line
 		commit = max(commit, d.shared().committed)
 	default:

@@ -50,12 +50,12 @@ func (d *decoder) needsNoSnapshotIndex() bool {
 	case l.has(names.OwnLastIndex):
 		isPlaced = end == d.position(names.OwnLastIndex)
 	}
-	return isPlaced && end >= max(l.number[names.Commit], l.number[names.Applied], s.lastSnapshot)
+	return isPlaced && end >= max(l.number[l.keyOfCommit()], l.number[names.Applied], s.lastSnapshot)
 }
 
 // listsOnlyTail reports whether a list without indexes has fewer entries than both the last index and the commit index beside it.
 func (l *line) listsOnlyTail() bool {
-	return l.has(names.OwnLastIndex) && !l.has(names.SnapshotIndex) && !l.listsIndexes() && l.lengthOfList() < min(l.number[names.OwnLastIndex], l.number[names.Commit])
+	return l.has(names.OwnLastIndex) && !l.has(names.SnapshotIndex) && !l.listsIndexes() && l.lengthOfList() < min(l.number[names.OwnLastIndex], l.number[l.keyOfCommit()])
 }
 
 // mayBeginWithSnapshot reports whether the first list of a server in an excerpt is empty beside a commit index, and no list since has shown its place.
@@ -64,7 +64,7 @@ func (d *decoder) mayBeginWithSnapshot() bool {
 	if d.c.WholeRun || d.s.logText != "" || !d.isRecorded() || l.hasAny(names.SnapshotIndex, names.OwnLastIndex) || l.listsIndexes() {
 		return false
 	}
-	return l.number[names.Commit] > 0 && l.recordedTerm() > 0 && (l.lengthOfList() == 0 || d.s.hasCompacted)
+	return l.number[l.keyOfCommit()] > 0 && l.recordedTerm() > 0 && (l.lengthOfList() == 0 || d.s.hasCompacted)
 }
 
 func (l *line) listsIndexes() bool { return gjson.Get(l.text(names.Log), "0.index").Exists() }

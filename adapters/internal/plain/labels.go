@@ -143,8 +143,8 @@ func (d *decoder) doubtMajority() {
 		return
 	}
 	leader := d.leaderOf(d.recordedVote().CurrentTerm) // no voters explain a second one
-	needsMajority := leader == nil || leader == d.s && d.position(names.Commit) > d.s.commit
-	if needsMajority && d.l.number[names.Commit] <= d.l.highestEnd() { // nor a commit beyond the log
+	needsMajority := leader == nil || leader == d.s && d.ownCommit() > d.s.commit
+	if needsMajority && d.l.number[d.l.keyOfCommit()] <= d.l.highestEnd() { // nor a commit beyond the log
 		d.addLeadersLog() // the vote and the log need no majority
 		d.guess(isNoStep(d.c.changeLabel))
 	}

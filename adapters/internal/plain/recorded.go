@@ -13,12 +13,20 @@ import (
 
 // hasWholeState reports whether a line has such a state.
 func (l *line) hasWholeState() bool {
-	if !l.has(names.Commit) || !l.hasTerm() || l.role == spec.UnknownRole {
+	if !l.showsCommit() || !l.hasTerm() || l.role == spec.UnknownRole {
 		return false
 	}
 	hasEnd := l.has(names.Term) && !l.has(names.OwnTerm) && l.hasAny(names.OwnLastIndex, names.LastIndex) // a recording has that only beside "term"
 	return l.paths[names.Log] != "" || l.hasNullLog || hasEnd
 }
+
+// showsCommit reports whether a line has the commit index where such a state has it: beside the action, or under "after".
+func (l *line) showsCommit() bool {
+	return l.has(names.Commit) || l.has(names.NewCommit) && l.isAfterStep()
+}
+
+// ownCommit returns that index as the paper counts.
+func (d *decoder) ownCommit() uint64 { return d.position(d.l.either(names.Commit, names.NewCommit)) }
 
 // isRecordedAction reports whether a line has such a state beside an action.
 func (l *line) isRecordedAction() bool {
@@ -81,7 +89,7 @@ func (d *decoder) beginRecordedState() {
 	d.doubtMajority()
 	sendsEntries := l.role == spec.Leader && l.event.Step == names.AppendEntries && !l.event.Receives && !l.event.Response
 	if was.hasLabel || // that line may have preceded an append
-		sendsEntries && !d.keepsLog() { // the ClientRequest may follow its send
+		sendsEntries && !l.isAfterStep() && !d.keepsLog() { // the ClientRequest may follow its send
 		d.addLeadersLog()
 	}
 	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
@@ -136,7 +144,7 @@ func (d *decoder) followRecordedState() {
 	if was.term != s.term {
 		was.leads, was.vote, was.held = false, spec.Nil, 0
 	}
-	s.recorded = recordedState{term: s.term, commit: d.position(names.Commit), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
+	s.recorded = recordedState{term: s.term, commit: d.ownCommit(), end: s.end, leads: s.role == spec.Leader && l.role == spec.Leader && !l.stepsDown()}
 	s.recorded.hasLabel, s.recorded.isOnlyState, s.recorded.endTerm = !l.namesAction(), d.hasMereLabel(), s.endTerm
 	s.recorded.saysRestart, s.recorded.resignsNext = l.saysRestart, l.event.Resigns && l.role == spec.Leader
 	if d.mayBeRestart() {
@@ -278,7 +286,7 @@ func (d *decoder) followSnapshot(was recordedState) {
 // addRecordedSnapshot adds a server's own snapshot. The step TakeSnapshot needs lines for the applied entries, so it stands only for one
 // that its own line refutes.
 func (d *decoder) addRecordedSnapshot(last spec.Entry) {
-	if last.Index <= d.position(names.Commit) {
+	if last.Index <= d.ownCommit() {
 		d.add(spec.Observe).After = spec.State{Has: spec.HasSnapshot, SnapshotIndex: last.Index, SnapshotTerm: last.Term}
 		return
 	}

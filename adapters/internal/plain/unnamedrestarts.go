@@ -21,7 +21,7 @@ func (d *decoder) addPendingRestart() {
 	d.c.restartIsContext = d.c.restartIsContext || l.saysRestart && l.role == spec.Leader && s.role == spec.Candidate
 	s.restartsNext = s.restartsNext || d.hasRestartLabel() || s.unfinished.kind == loading && d.isLabelled()
 	if isOfStop := l.event.Resigns && s.owesResign; hasStopped && !isOfProcess && !isOfStop && d.isLabelled() { // in another role, it has only been paused
-		hasLostCommit := l.role == spec.Candidate && d.position(names.Commit) < s.commit
+		hasLostCommit := l.role == spec.Candidate && d.ownCommit() < s.commit
 		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
 	}
 	if d.isRecorded() {
@@ -48,7 +48,7 @@ func (d *decoder) hasRestartLabel() bool {
 	if d.uses[spec.Restart.String()] != nil { // restarts have lines of their own
 		return false
 	}
-	showsLoss := s.role == spec.Leader || d.position(names.Commit) < s.commit
+	showsLoss := s.role == spec.Leader || d.ownCommit() < s.commit
 	mayLoseApplied := s.commit > 0 && !s.recorded.saysRestart && l.hasRestartEvent // a "type" may be that of a command
 	return showsLoss || mayLoseApplied
 }
@@ -91,7 +91,7 @@ func (d *decoder) followVolatileState() {
 		return
 	}
 	followsEarlyStart := d.c.logsEarly && was.isOfProcess
-	switch commit := d.position(names.Commit); {
+	switch commit := d.ownCommit(); {
 	case commit == 0 && was.commit > 0 && (d.hasMereLabel() || followsEarlyStart):
 		s.restartsNext, d.c.GuessedRestart = true, true
 	case commit < was.commit, l.has(names.Applied) && d.position(names.Applied) < was.applied:

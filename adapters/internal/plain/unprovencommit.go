@@ -71,7 +71,7 @@ func (d *decoder) noteUnprovenCommit(voters *spec.Config) {
 	if voters.Quorum(shown) || !voters.Quorum(u.mayHold) || showsWrites && !voters.Quorum(counted) { // the machine can tell
 		return
 	}
-	why := fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry", d.c.NameOf(leader.id), d.l.number[names.Commit], leader.term)
+	why := fmt.Sprintf("leader %s committed %d in term %d; no majority has that entry", d.c.NameOf(leader.id), d.l.number[d.l.keyOfCommit()], leader.term)
 	if showsWrites {
 		d.raise(unproven, why+`, unless an earlier yes was for it; log "matchIndex"`)
 		return
