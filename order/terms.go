@@ -36,6 +36,15 @@ func (m *Merge) begun(group uint32, term uint64) {
 	}
 }
 
+// noteLaterElection takes the steps of a line. The first may only end an earlier term, and a later one begin the next.
+func (m *Merge) noteLaterElection(a *spec.Action) {
+	for ; a != nil; a = a.Then {
+		if a.Kind == spec.Timeout && a.After.CurrentTerm > m.term(a.Group) {
+			m.begun(a.Group, a.After.CurrentTerm)
+		}
+	}
+}
+
 // beginsSoon reports whether another stream begins a term. It returns Unknown if the window ends first, or
 // reaches a server that starts afresh.
 func (m *Merge) beginsSoon(self int, group uint32, term uint64) spec.Truth {

@@ -20,6 +20,7 @@ type applies struct {
 	first, last uint64
 	unshown     uint64 // it may have reached this index without such a line
 	unnamed     uint64 // likewise, if the last one has had no index
+	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
 
@@ -71,8 +72,11 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 
 // mayApplyElsewhere reports whether the step of a line may move the state machine without showing the index.
 func (r *stateReader) mayApplyElsewhere() bool {
-	if r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != r.s.Config {
-		return true
+	if r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != cmp.Or(r.s.Config, r.g.Voters) && r.has(keyConfig) {
+		isChange := func(e spec.Entry) bool { return e.Config != 0 }
+		if !slices.ContainsFunc(r.s.log.entries, isChange) { // otherwise the machine knows which entries need no Apply
+			return true
+		}
 	}
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
 	if showsSnapshots || r.role == spec.Leader {
@@ -128,7 +132,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	case !r.g.appliesEach:
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
-	case earlier.last != 0:
+	case earlier.last != 0, earlier.isFromStart:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}
 	hidden.SetBeside(r.a, beside)

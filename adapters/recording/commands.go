@@ -59,7 +59,8 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g, e := r.g, beside.Entries[0]
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
-	wasCreated := g.created.At(e.Index).Hash() != 0 && conventions.NamesActions(&g.Recording)
+	followsEvents := r.s.applies.isFromStart // those are compared from the first
+	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && conventions.NamesActions(&g.Recording)
 	if beside.IsAsLogged = beside.IsAsLogged && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}

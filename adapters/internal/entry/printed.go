@@ -19,7 +19,7 @@ type Likeness uint8
 // The likenesses, from the weakest.
 const (
 	Unlike    Likeness = iota
-	Cut                // it ends in an ellipsis, and differs in a mark or in the case, as when a logger quotes or trims it
+	Cut                // it ends in an ellipsis, and differs in a mark, a prefix or the case, as when a logger quotes or trims it
 	Beginning          // it is cut without a mark, which a faulty program may do as well as a logger
 	Printed            // it lacks only zeros, ends in an ellipsis, or is text that stands for another type
 )
@@ -81,23 +81,29 @@ func likeness(whole, printed gjson.Result) Likeness {
 		return Printed
 	case isBeginning:
 		return Beginning
-	case HasEllipsis(whole.Str), differsInLetter(whole.Str, stem): // the commands themselves have those, or it is plainly another
+	case differsInLetter(whole.Str, stem) && !hasShifted(whole.Str, stem) && !hasShifted(stem, whole.Str): // it is plainly another
 	case strings.HasSuffix(end, "..."), strings.HasSuffix(end, "…"):
 		return Cut
 	}
 	return Unlike
 }
 
-// differsInLetter reports whether two texts part at a letter or a digit of each. A logger changes only marks, spaces and the case.
+// differsInLetter reports whether two texts part at a letter, a digit or a sign of each. A logger changes only other marks, spaces and the case.
 func differsInLetter(a, b string) bool {
 	x, y := []rune(strings.ToLower(a)), []rune(strings.ToLower(b))
-	isPlain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	isPlain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '+' || r == '-' }
 	for i := range min(len(x), len(y)) {
 		if x[i] != y[i] {
 			return isPlain(x[i]) && isPlain(y[i])
 		}
 	}
 	return false
+}
+
+// hasShifted reports whether a text has the beginning of another behind a prefix, as in b'put or Command{put.
+func hasShifted(text, other string) bool {
+	const beginning = 4 // bytes; fewer would often match by chance
+	return len(other) >= beginning && strings.Index(text, other[:beginning]) > 0
 }
 
 // beforeEllipsis returns what a logger has kept of the beginning of a whole text, and whether it has marked a cut.
