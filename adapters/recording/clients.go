@@ -40,10 +40,12 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	if !r.g.hasLeader && r.role == spec.Follower {
 		r.g.bootstrapped = max(r.g.bootstrapped, r.a.After.LastIndex)
 	}
+	if end := r.a.After.LastIndex; r.hasOnlyLabel("ChangeConfiguration") && r.s.log.at(end).Config == 0 {
+		r.g.hiddenChange = max(r.g.hiddenChange, end)
+	}
 	switch now, seen := &r.a.After, &r.s.applies; {
-	case r.a.Kind == spec.Restart:
+	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
-	case !r.namesAction():
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
 	case r.mayApplyElsewhere():
@@ -72,11 +74,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 
 // mayApplyElsewhere reports whether the step of a line may move the state machine without showing the index.
 func (r *stateReader) mayApplyElsewhere() bool {
-	if r.hasOnlyLabel("ChangeConfiguration") || r.a.After.Config != cmp.Or(r.s.Config, r.g.Voters) && r.has(keyConfig) {
-		isChange := func(e spec.Entry) bool { return e.Config != 0 }
-		if !slices.ContainsFunc(r.s.log.entries, isChange) { // otherwise the machine knows which entries need no Apply
-			return true
-		}
+	if r.hidesChange() {
+		return true
 	}
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
 	if showsSnapshots || r.role == spec.Leader {
@@ -84,6 +83,13 @@ func (r *stateReader) mayApplyElsewhere() bool {
 	}
 	e := r.eventOf(r.onlyLabel())
 	return e.Certainty != names.Stated || slices.Contains([]names.Step{names.Observe, names.Snapshot, names.InstallSnapshot}, e.Step)
+}
+
+// hidesChange reports whether a line has new voters, and its log does not say by which entry. That one needs no Apply.
+func (r *stateReader) hidesChange() bool {
+	now := &r.a.After
+	setsVoters := func(e spec.Entry) bool { return e.Config == now.Config }
+	return r.has(keyConfig) && now.Config != cmp.Or(r.s.Config, r.g.Voters) && !slices.ContainsFunc(r.s.log.entries, setsVoters)
 }
 
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
@@ -129,7 +135,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	beside.Applied = spec.Any
 	switch {
-	case !r.g.appliesEach:
+	case !r.g.appliesEach, r.g.hiddenChange != 0 && beside.FirstApplied <= r.g.hiddenChange+1:
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:

@@ -59,9 +59,10 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g, e := r.g, beside.Entries[0]
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
-	followsEvents := r.s.applies.isFromStart // those are compared from the first
+	followsEvents := r.s.applies.isFromStart && !beside.MayBeReworded // those compare a text from the first
+	isChange := r.s.log.at(e.Index).Config != 0                       // its command may only describe it
 	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && conventions.NamesActions(&g.Recording)
-	if beside.IsAsLogged = beside.IsAsLogged && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
+	if beside.IsAsLogged = beside.IsAsLogged && !isChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}
 	likeness := r.likenessOf(rec, 0, e)

@@ -32,7 +32,8 @@ func (r *reader) followVoters(l *line) {
 
 // parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change, or an earlier one has been a state.
 func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
-	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || r.first == ofEvent || r.seen[ofEvent] && !r.seen[ofAction]) // the last two have never looked native
+	hasOnlyEvents := r.first == ofEvent || r.opening.eventWrapper == "after" || r.seen[ofEvent] && !r.seen[ofAction] // those have never looked native
+	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || hasOnlyEvents)
 	hasStatesAfter := r.wrapper == "after" || r.heads != nil && r.heads.StatesAreAfter
 	if r.keepsStates && hasStatesAfter || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
 		o := nestedFormat.Parse(jsonline.View(rec.Data))

@@ -88,13 +88,14 @@ func likeness(whole, printed gjson.Result) Likeness {
 	return Unlike
 }
 
-// differsInLetter reports whether two texts part at a letter, a digit or a sign of each. A logger changes only other marks, spaces and the case.
+// differsInLetter reports whether two texts part at a letter or a digit of each, or at two signs. A logger changes only other marks, spaces and the case.
 func differsInLetter(a, b string) bool {
 	x, y := []rune(strings.ToLower(a)), []rune(strings.ToLower(b))
-	isPlain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '+' || r == '-' }
+	isPlain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	isSign := func(r rune) bool { return r == '+' || r == '-' }
 	for i := range min(len(x), len(y)) {
 		if x[i] != y[i] {
-			return isPlain(x[i]) && isPlain(y[i])
+			return isPlain(x[i]) && isPlain(y[i]) || isSign(x[i]) && isSign(y[i])
 		}
 	}
 	return false

@@ -28,6 +28,7 @@ func TestLikeness(t *testing.T) {
 		{`"put <a>=12"`, `"put &lt;a..."`, Cut},
 		{`"wait..."`, `"go..."`, Unlike},
 		{`"add +15"`, `"add -1..."`, Unlike},
+		{`"add +15"`, `"add 1..."`, Cut},
 		{`"put a=12"`, `"b'put a..."`, Cut},
 		{`"put a=12"`, `"b'del a..."`, Unlike},
 		{`"kv:put a=12"`, `"put a..."`, Cut},

@@ -80,10 +80,15 @@ func (d *decoder) entryBeside() *Beside {
 		return nil
 	}
 	e := spec.Entry{Term: l.number[names.EntryTerm]}
-	if l.paths[names.Command] == "command" { // other keys, such as "op", may be a logger's
-		e = d.entryOn(l, &d.contents.applyForm)
+	usual := &d.contents.applyForm
+	if step == spec.ClientRequest { // the state machine may get its commands in another form
+		usual = &d.contents.logForm
 	}
-	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && e.Hash == d.hashAsState(l)}
+	if l.paths[names.Command] == "command" { // other keys, such as "op", may be a logger's
+		e = d.entryOn(l, usual)
+	}
+	hasFormOfLog := cmp.Or(d.contents.logForm, *usual) == *usual
+	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && hasFormOfLog && e.Hash == d.hashAsState(l)}
 	if e.HasHash && step == spec.ClientRequest {
 		e.Hash = d.hashAsState(l)
 	}
