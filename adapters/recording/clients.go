@@ -40,8 +40,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	if !r.g.hasLeader && r.role == spec.Follower {
 		r.g.bootstrapped = max(r.g.bootstrapped, r.a.After.LastIndex)
 	}
-	if end := r.a.After.LastIndex; r.hasOnlyLabel("ChangeConfiguration") && r.s.log.at(end).Config == 0 {
-		r.g.hiddenChange = max(r.g.hiddenChange, end)
+	if r.hasOnlyLabel("ChangeConfiguration") {
+		r.noteHiddenChange()
 	}
 	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
@@ -83,13 +83,6 @@ func (r *stateReader) mayApplyElsewhere() bool {
 	}
 	e := r.eventOf(r.onlyLabel())
 	return e.Certainty != names.Stated || slices.Contains([]names.Step{names.Observe, names.Snapshot, names.InstallSnapshot}, e.Step)
-}
-
-// hidesChange reports whether a line has new voters, and its log does not say by which entry. That one needs no Apply.
-func (r *stateReader) hidesChange() bool {
-	now := &r.a.After
-	setsVoters := func(e spec.Entry) bool { return e.Config == now.Config }
-	return r.has(keyConfig) && now.Config != cmp.Or(r.s.Config, r.g.Voters) && !slices.ContainsFunc(r.s.log.entries, setsVoters)
 }
 
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
@@ -135,7 +128,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	beside.Applied = spec.Any
 	switch {
-	case !r.g.appliesEach, r.g.hiddenChange != 0 && beside.FirstApplied <= r.g.hiddenChange+1:
+	case !r.g.appliesEach, r.isHiddenChange(beside.FirstApplied - 1):
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:

@@ -61,7 +61,7 @@ func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
 	followsEvents := r.s.applies.isFromStart && !beside.MayBeReworded // those compare a text from the first
 	isChange := r.s.log.at(e.Index).Config != 0                       // its command may only describe it
-	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && conventions.NamesActions(&g.Recording)
+	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && conventions.NamesActions(&g.Recording)
 	if beside.IsAsLogged = beside.IsAsLogged && !isChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}

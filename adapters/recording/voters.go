@@ -94,6 +94,31 @@ func (r *stateReader) followNamedChange() {
 	}
 }
 
+// hidesChange reports whether a line changes the voters, and its log does not say by which entry. That one needs no Apply.
+func (r *stateReader) hidesChange() bool {
+	now, log := &r.a.After, r.s.log.entries
+	if r.hasOnlyLabel("ChangeConfiguration") && !slices.ContainsFunc(log, func(e spec.Entry) bool { return e.Config != 0 }) {
+		return true
+	}
+	setsVoters := func(e spec.Entry) bool { return e.Config == now.Config }
+	return r.has(keyConfig) && now.Config != cmp.Or(r.s.Config, r.g.Voters) && !slices.ContainsFunc(log, setsVoters)
+}
+
+// noteHiddenChange takes a ChangeConfiguration. Its entry is the last one, and need not have "config".
+func (r *stateReader) noteHiddenChange() {
+	const remembered = 64
+	known, last := r.g.hiddenChanges, spec.Entry{Index: r.a.After.LastIndex, Term: r.a.After.LastTerm}
+	if r.s.log.at(last.Index).Config == 0 && !slices.Contains(known, last) {
+		r.g.hiddenChanges = append(known[max(0, len(known)+1-remembered):], last)
+	}
+}
+
+// isHiddenChange reports whether the server's entry at an index may be such a one.
+func (r *stateReader) isHiddenChange(index uint64) bool {
+	term := r.s.log.at(index).Term
+	return slices.ContainsFunc(r.g.hiddenChanges, func(e spec.Entry) bool { return e.Index == index && cmp.Or(term, e.Term) == e.Term })
+}
+
 // precedesVoters reports whether a state has just applied a committed change, and still has the voters from before that.
 func (r *stateReader) precedesVoters() bool {
 	now := &r.a.After

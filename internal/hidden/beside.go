@@ -15,6 +15,7 @@ type Beside[Message, Entry any] struct {
 	IsBatch               bool   // its line says that it is one
 	IsAsLogged            bool   // its command can be compared with that in a log
 	MayBeReworded         bool   // but may differ only in its form
+	HasOtherForm          bool   // it has another JSON type than the command of a ClientRequest
 }
 
 // OfState is the part of an action that points to its [Beside].

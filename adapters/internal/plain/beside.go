@@ -87,8 +87,8 @@ func (d *decoder) entryBeside() *Beside {
 	if l.paths[names.Command] == "command" { // other keys, such as "op", may be a logger's
 		e = d.entryOn(l, usual)
 	}
-	hasFormOfLog := cmp.Or(d.contents.logForm, *usual) == *usual
-	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && hasFormOfLog && e.Hash == d.hashAsState(l)}
+	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && e.Hash == d.hashAsState(l)}
+	beside.HasOtherForm = cmp.Or(d.contents.logForm, *usual) != *usual
 	if e.HasHash && step == spec.ClientRequest {
 		e.Hash = d.hashAsState(l)
 	}
