@@ -32,8 +32,7 @@ func (r *reader) followVoters(l *line) {
 
 // parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change, or an earlier one has been a state.
 func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
-	hasOnlyEvents := r.first == ofEvent || r.opening.eventWrapper == "after" || r.seen[ofEvent] && !r.seen[ofAction] // those have never looked native
-	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || hasOnlyEvents)
+	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || r.hasOnlyEvents(rec.Data))
 	hasStatesAfter := r.wrapper == "after" || r.heads != nil && r.heads.StatesAreAfter
 	if r.keepsStates && hasStatesAfter || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
 		o := nestedFormat.Parse(jsonline.View(rec.Data))
@@ -48,6 +47,21 @@ func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
 	return r.lineFormat().Of(rec)
 }
 
+// hasOnlyEvents reports whether the lines up to this one are events that have never looked native. A live input cannot look ahead, so
+// its first line must tell by itself.
+func (r *reader) hasOnlyEvents(text []byte) bool {
+	switch {
+	case r.first == ofEvent:
+		return true
+	case r.seen[ofAction]:
+		return false
+	case r.seen[ofEvent], r.seen[ofState]:
+		return r.seen[ofEvent]
+	}
+	line := gjson.ParseBytes(text)
+	return line.Get("event").Exists() && line.Get("after").IsObject() && !line.Get("action").Exists()
+}
+
 // changesNestedVoters reports whether a line has "config" under "after", and it or an earlier one begins a change.
 func (r *reader) changesNestedVoters(text string) bool {
 	if !strings.Contains(text, `"config"`) { // much faster than parsing
@@ -56,9 +70,10 @@ func (r *reader) changesNestedVoters(text string) bool {
 	values := gjson.GetMany(text, pathOfNestedVoters, "group", "action", "after.log", "event")
 	config, g := values[0], r.groupAt(r.events.Group(values[1].String()).Index)
 	conventions.NoteMayTurnToStates(&g.Recording)
-	beginsChange := cmp.Or(values[2].Str, values[4].Str) == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
+	label := cmp.Or(values[2].Str, values[4].Str)
+	beginsChange := label == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
 	changes := config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
-	if changes && r.seen[ofEvent] { // their names stay actions
+	if changes && (r.seen[ofEvent] || label == "Restart") { // their names stay actions; a bootstrapped cluster begins with that one
 		conventions.NoteActionName(&g.Recording)
 	}
 	return changes

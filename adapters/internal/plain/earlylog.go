@@ -96,8 +96,11 @@ func (d *decoder) excuseUnwritten(leader *server) {
 // takeLogBeforeAppend reads the log on the line of a ClientRequest, whose state is c. It returns that state with the end of the log, unless
 // that cannot precede the step.
 func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.State) {
-	if d.readLog(c); !d.mayAppendAt(*c, index) || d.l.isAfterStep() {
+	if d.readLog(c); !d.mayAppendAt(*c, index) {
 		return shown
+	}
+	if d.l.isAfterStep() { // that log cannot precede the step, but the entry may still wait in a queue
+		return *c
 	}
 	hasShrunk := d.isRecorded() && d.s.recorded.leads && d.s.queue.last.Index == 0 && c.LastIndex < min(index, d.s.recorded.end) // no request waits, which would explain that
 	if shown = *c; hasShrunk || d.l.has(names.Log) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {

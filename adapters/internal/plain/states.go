@@ -127,10 +127,10 @@ func (d *decoder) showsEnd(c *spec.State, index, term names.Key) {
 	}
 }
 
-// showsBareCommit takes a plain commitIndex for the server's own, unless another key has that.
+// showsBareCommit takes a plain commitIndex, or that under "after", for the server's own, unless another key has that.
 func (d *decoder) showsBareCommit(c *spec.State) {
-	if d.l.has(names.Commit) && !has(c, spec.HasCommit) {
-		setCommit(c, d.position(names.Commit))
+	if d.l.showsCommit() && !has(c, spec.HasCommit) {
+		setCommit(c, d.ownCommit())
 	}
 }
 
