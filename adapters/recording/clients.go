@@ -43,6 +43,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	if r.hasOnlyLabel("ChangeConfiguration") {
 		r.noteHiddenChange()
 	}
+	r.unmarkHiddenChanges()
 	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
@@ -128,11 +129,14 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	beside.Applied = spec.Any
 	switch {
-	case !r.g.appliesEach, r.isHiddenChange(beside.FirstApplied - 1):
+	case !r.g.appliesEach:
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
+	}
+	for beside.Applied != spec.Any && r.isHiddenChange(beside.Applied+1) { // the line of its ClientRequest may have called it a command
+		beside.Applied++
 	}
 	hidden.SetBeside(r.a, beside)
 }

@@ -41,9 +41,9 @@ func (r *reader) followNested(rec *ingest.Record) {
 	o := &r.opening
 	o.undecided--
 	r.signs = r.signs.with(rec.Data)
-	hasFlatStates := r.seen[ofState] && r.wrapper != "after" // the initial states may stand where the events have theirs
+	isRecording := r.seen[ofState] && (r.wrapper != "after" || r.keepsStates) // otherwise those may be the initial states of events
 	switch {
-	case r.in.IsMember, hasFlatStates, r.seen[ofEvent], r.seen[ofCall], r.signs.areNative():
+	case r.in.IsMember, isRecording, r.seen[ofEvent], r.seen[ofCall], r.signs.areNative():
 		o.undecided, o.actions = 0, nil
 	case !r.isWholeRun() || !bytes.Contains(rec.Data, []byte(`"action"`)):
 	case r.signs.areEvents():

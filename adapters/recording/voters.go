@@ -112,7 +112,11 @@ func (r *stateReader) followNamedChange() {
 // hidesChange reports whether a line changes the voters, and its log does not say by which entry. That one needs no Apply.
 func (r *stateReader) hidesChange() bool {
 	now, log := &r.a.After, r.s.log.entries
-	if r.hasOnlyLabel("ChangeConfiguration") && !slices.ContainsFunc(log, func(e spec.Entry) bool { return e.Config != 0 }) {
+	switch {
+	case !r.hasOnlyLabel("ChangeConfiguration"):
+	case now.Role == spec.Leader && now.LastIndex > r.s.LastIndex: // it has appended that entry
+		return false
+	case !slices.ContainsFunc(log, func(e spec.Entry) bool { return e.Config != 0 }):
 		return true
 	}
 	setsVoters := func(e spec.Entry) bool { return e.Config == now.Config }
@@ -132,6 +136,15 @@ func (r *stateReader) noteHiddenChange() {
 func (r *stateReader) isHiddenChange(index uint64) bool {
 	term := r.s.log.at(index).Term
 	return slices.ContainsFunc(r.g.hiddenChanges, func(e spec.Entry) bool { return e.Index == index && cmp.Or(term, e.Term) == e.Term })
+}
+
+// unmarkHiddenChanges keeps a state from calling such an entry a command, which every server would have to apply.
+func (r *stateReader) unmarkHiddenChanges() {
+	for i := 0; i < len(r.a.Entries) && len(r.g.hiddenChanges) > 0; i++ {
+		if e := &r.a.Entries[i]; e.Kind == spec.Command && r.isHiddenChange(e.Index) {
+			e.Kind = spec.UnknownEntry
+		}
+	}
 }
 
 // precedesVoters reports whether a state has just applied a committed change, and still has the voters from before that.

@@ -100,6 +100,9 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.S
 		return shown
 	}
 	if d.l.isAfterStep() { // that log cannot precede the step, but the entry may still wait in a queue
+		if c.LastIndex >= index {
+			d.use.showsAfter |= spec.HasLastIndex
+		}
 		return *c
 	}
 	hasShrunk := d.isRecorded() && d.s.recorded.leads && d.s.queue.last.Index == 0 && c.LastIndex < min(index, d.s.recorded.end) // no request waits, which would explain that

@@ -23,10 +23,7 @@ func (d *decoder) queueRequest(a *spec.Action, written uint64) {
 	s := d.s
 	hidden.SetBasis(a, hidden.Queued)
 	a.Index, s.queue = written, queue{spec.Entry{Index: s.end, Term: s.term}, written}
-	switch {
-	case d.l.isAfterStep():
-		d.awaitEntry(s, s.end, fmt.Sprintf("%s lacks entry %d after its ClientRequest, and no later log of that leader shows it", d.c.NameOf(s.id), s.end))
-	case d.use.followsWrite():
+	if d.use.followsWrite() {
 		d.awaitEntry(s, s.end, fmt.Sprintf("%s takes entry %d beside a log without it, and an earlier ClientRequest shows its entry", d.c.NameOf(s.id), s.end))
 	}
 }

@@ -18,23 +18,25 @@ func awaitsElection(head [][]byte) bool {
 	if len(head) >= electionLines || !gjson.GetBytes(head[0], "wholeRun").Bool() {
 		return false
 	}
-	isOpen := false
+	isOpen, hasLine := false, map[string]bool{}
 	for _, text := range head[1:] {
-		switch s := firstStepOf(gjson.ParseBytes(text)); {
+		s := firstStepOf(gjson.ParseBytes(text))
+		switch {
 		case s.showsLeader():
 			return false
 		case s.isOpenTimeout():
 			isOpen = true
-		case !isOpen && !s.isInitial():
+		case !isOpen && (hasLine[s.server] || !s.isInitial()):
 			return false
 		}
+		hasLine[s.server] = true
 	}
 	return true
 }
 
 // firstStep is what one of those lines says, under the documented keys.
 type firstStep struct {
-	action, role                  string
+	server, action, role          string
 	term                          uint64
 	isPreVote, hasVote, hasCommit bool
 }
@@ -45,6 +47,7 @@ func firstStepOf(line gjson.Result) firstStep {
 		state = after
 	}
 	return firstStep{
+		server:    line.Get("server").Raw,
 		action:    cmp.Or(line.Get("action").Str, line.Get("event").Str),
 		role:      strings.ToLower(state.Get("role").Str),
 		term:      max(state.Get("currentTerm").Uint(), state.Get("term").Uint()),

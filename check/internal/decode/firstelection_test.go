@@ -23,6 +23,7 @@ func TestWaitsForFirstElection(t *testing.T) {
 		{"only the header", header, true},
 		{"no whole run", `{"tracecheck":1}` + "\n" + open, false},
 		{"an initial state", header + initial, true},
+		{"a second state of that server", header + initial + initial, false},
 		{"a later term", header + strings.Replace(initial, `"term":0`, `"term":2`, 1), false},
 		{"a vote", header + grant, false},
 		{"an exact Timeout", header + `{"action":"Timeout","server":"a","currentTerm":1,"role":"Candidate"}`, false},
@@ -38,4 +39,14 @@ func TestWaitsForFirstElection(t *testing.T) {
 		head := bytes.Split(bytes.TrimSpace([]byte(c.lines)), []byte("\n"))
 		assert.Equal(t, c.waits, awaitsElection(head), c.name)
 	}
+}
+
+// TestOnlyLoneInputWaits: the file of a voter must not hold back its vote while that of the leader is checked.
+func TestOnlyLoneInputWaits(t *testing.T) {
+	head := [][]byte{
+		[]byte(`{"tracecheck":1,"voters":["a","b","c"],"wholeRun":true}`),
+		[]byte(`{"action":"Timeout","server":"b","currentTerm":0,"role":"Follower","votedFor":null,"commitIndex":0,"log":[]}`),
+	}
+	assert.False(t, Recogniser{IsAlone: true}.Decides(head))
+	assert.True(t, Recogniser{}.Decides(head))
 }

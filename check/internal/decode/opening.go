@@ -30,7 +30,10 @@ func (j Recogniser) Decides(head [][]byte) bool {
 	if joint := ingest.JointOf([][]byte{last, last}); joint != nil && joint.OfContainers() && !j.NamesServers() {
 		return false
 	}
-	return j.isSure(lines) && !awaitsElection(lines) && slices.EqualFunc(lines, j.unwrapped(head, slices.Concat(head, head)), bytes.Equal)
+	if j.IsAlone && awaitsElection(lines) { // beside others, a leader would be judged without the votes that wait here
+		return false
+	}
+	return j.isSure(lines) && slices.EqualFunc(lines, j.unwrapped(head, slices.Concat(head, head)), bytes.Equal)
 }
 
 // isSure reports whether an adapter makes something of some lines, or fits them well and finds none of them strange.

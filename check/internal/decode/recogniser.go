@@ -10,6 +10,8 @@ import (
 type Recogniser struct {
 	Given  *Choice // nil to detect the adapter
 	Fields ingest.Fields
+
+	IsAlone bool // no other input has lines of the same trace, so this one may wait for its first election
 }
 
 // Advise makes a stream ask the recogniser. Call it before anything is read.

@@ -32,7 +32,7 @@ func NewKeyed(given *decode.Choice, name string, o Options) *Keyed {
 }
 
 func newKeyed(a *decode.Choice, groups *spec.Groups, r *records, o Options) *Keyed {
-	k := &Keyed{Driver: NewDriver(r.traceOf(a, groups), o), records: r, judge: decode.Recogniser{Fields: o.Fields}}
+	k := &Keyed{Driver: NewDriver(r.traceOf(a, groups), o), records: r, judge: decode.Recogniser{Fields: o.Fields, IsAlone: true}}
 	k.fitStory()
 	return k
 }

@@ -198,6 +198,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 			}
 			f.err = f.openPieces()
 		}
+		f.judge.IsAlone = len(c.feeds) == 1 && f.Folder == ""
 		if f.Pipe == nil && !f.Live {
 			c.readOnce(f.Path)
 		}

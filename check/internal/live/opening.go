@@ -41,7 +41,7 @@ func (r *feedReader) decides(text []byte) bool {
 		return true // the feed reports it
 	}
 	r.judge.Advise(src)
-	inside := decode.Recogniser{Given: r.judge.Given} // the fields are those of the records, which the source has opened
+	inside := decode.Recogniser{Given: r.judge.Given, IsAlone: r.judge.IsAlone} // the fields are those of the records, which the source has opened
 	return inside.Decides(src.Head(decode.OpeningLines))
 }
 
