@@ -40,8 +40,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	if !r.g.hasLeader && r.role == spec.Follower {
 		r.g.bootstrapped = max(r.g.bootstrapped, r.a.After.LastIndex)
 	}
-	if r.hasOnlyLabel("ChangeConfiguration") {
-		r.noteHiddenChange()
+	if r.appendsChange() {
+		r.noteHiddenChanges()
 	}
 	r.unmarkHiddenChanges()
 	switch now, seen := &r.a.After, &r.s.applies; {
@@ -97,7 +97,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 			r.g.NameOf(r.a.Server)))
 		return
 	}
-	if !r.g.hasConfigs { // otherwise it may be a change of the voters
+	if !r.g.hasConfigs || r.g.namesChanges { // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
 	r.s.created = *e
@@ -134,9 +134,6 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:
 		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
-	}
-	for beside.Applied != spec.Any && r.isHiddenChange(beside.Applied+1) { // the line of its ClientRequest may have called it a command
-		beside.Applied++
 	}
 	hidden.SetBeside(r.a, beside)
 }

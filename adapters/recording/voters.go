@@ -17,14 +17,15 @@ import (
 // The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
 // another one, the states go to the reader that can follow a change.
 
-// followVoters gives the states to their own reader, for good, if one has other voters or an entry that sets them, or if the check asks for that.
+// followVoters gives the states to their own reader, for good, if one has other voters or begins a change, or if the check asks for that.
 func (r *reader) followVoters(l *line) {
 	isAskedFor := l.shape == ofState && hidden.AreStatesOnly(r.in.Groups)
 	if !l.has(keyConfig) && !isAskedFor || r.keepsStates || !r.hasHeader() {
 		return
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
-	if !isAskedFor && !r.hasOtherVoters(g, l.text(keyConfig)) && !hasConfigEntry(l.text(keyLog)) {
+	beginsChange := l.hasOnlyLabel("ChangeConfiguration") || hasConfigEntry(l.text(keyLog))
+	if !isAskedFor && !beginsChange && !r.hasOtherVoters(g, l.text(keyConfig)) {
 		return
 	}
 	r.keepStates()
@@ -109,39 +110,45 @@ func (r *stateReader) followNamedChange() {
 	}
 }
 
-// hidesChange reports whether a line changes the voters, and its log does not say by which entry. That one needs no Apply.
-func (r *stateReader) hidesChange() bool {
-	now, log := &r.a.After, r.s.log.entries
-	switch {
-	case !r.hasOnlyLabel("ChangeConfiguration"):
-	case now.Role == spec.Leader && now.LastIndex > r.s.LastIndex: // it has appended that entry
-		return false
-	case !slices.ContainsFunc(log, func(e spec.Entry) bool { return e.Config != 0 }):
-		return true
-	}
+// hasNewVoters reports whether a state has other voters than the last one of its server, and no entry of its log has those.
+func (r *stateReader) hasNewVoters() bool {
+	now := &r.a.After
 	setsVoters := func(e spec.Entry) bool { return e.Config == now.Config }
-	return r.has(keyConfig) && now.Config != cmp.Or(r.s.Config, r.g.Voters) && !slices.ContainsFunc(log, setsVoters)
+	return r.has(keyConfig) && now.Config != cmp.Or(r.s.Config, r.g.Voters) && !slices.ContainsFunc(r.s.log.entries, setsVoters)
 }
 
-// noteHiddenChange takes a ChangeConfiguration. Its entry is the last one, and need not have "config".
-func (r *stateReader) noteHiddenChange() {
-	const remembered = 64
-	known, last := r.g.hiddenChanges, spec.Entry{Index: r.a.After.LastIndex, Term: r.a.After.LastTerm}
-	if r.s.log.at(last.Index).Config == 0 && !slices.Contains(known, last) {
-		r.g.hiddenChanges = append(known[max(0, len(known)+1-remembered):], last)
+// appendsChange reports whether a leader's log grows on a line that changes the voters.
+func (r *stateReader) appendsChange() bool {
+	now := &r.a.After
+	if now.Role != spec.Leader || now.LastIndex <= r.s.LastIndex {
+		return false
 	}
+	mayLeaveJoint := len(r.g.hiddenChanges) > 0 && r.hasOnlyLabel("AdvanceCommitIndex") // it does so once that is committed
+	return r.hasOnlyLabel("ChangeConfiguration") || mayLeaveJoint || r.hasNewVoters()
 }
 
-// isHiddenChange reports whether the server's entry at an index may be such a one.
-func (r *stateReader) isHiddenChange(index uint64) bool {
-	term := r.s.log.at(index).Term
-	return slices.ContainsFunc(r.g.hiddenChanges, func(e spec.Entry) bool { return e.Index == index && cmp.Or(term, e.Term) == e.Term })
+// hidesChange reports whether a line may apply a change of the voters, and its log does not say which entry that is.
+func (r *stateReader) hidesChange() bool {
+	isChange := func(e spec.Entry) bool { return e.Config != 0 }
+	isOnlyNamed := r.hasOnlyLabel("ChangeConfiguration") && len(r.g.hiddenChanges) == 0 && !slices.ContainsFunc(r.s.log.entries, isChange)
+	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
+}
+
+// noteHiddenChanges takes the new entries on a line that appends a change. They need not have "config".
+func (r *stateReader) noteHiddenChanges() {
+	const remembered = 64
+	r.g.namesChanges = r.g.namesChanges || r.hasOnlyLabel("ChangeConfiguration")
+	for _, e := range r.a.Entries {
+		if known := r.g.hiddenChanges; e.Index > r.s.LastIndex && e.Config == 0 {
+			r.g.hiddenChanges = append(known[max(0, len(known)+1-remembered):], spec.Entry{Index: e.Index, Term: e.Term})
+		}
+	}
 }
 
 // unmarkHiddenChanges keeps a state from calling such an entry a command, which every server would have to apply.
 func (r *stateReader) unmarkHiddenChanges() {
 	for i := 0; i < len(r.a.Entries) && len(r.g.hiddenChanges) > 0; i++ {
-		if e := &r.a.Entries[i]; e.Kind == spec.Command && r.isHiddenChange(e.Index) {
+		if e := &r.a.Entries[i]; e.Kind == spec.Command && slices.Contains(r.g.hiddenChanges, spec.Entry{Index: e.Index, Term: e.Term}) {
 			e.Kind = spec.UnknownEntry
 		}
 	}

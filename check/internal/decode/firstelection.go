@@ -18,7 +18,7 @@ func awaitsElection(head [][]byte) bool {
 	if len(head) >= electionLines || !gjson.GetBytes(head[0], "wholeRun").Bool() {
 		return false
 	}
-	isOpen, hasLine := false, map[string]bool{}
+	isOpen, terms := false, map[string]uint64{}
 	for _, text := range head[1:] {
 		s := firstStepOf(gjson.ParseBytes(text))
 		switch {
@@ -26,10 +26,10 @@ func awaitsElection(head [][]byte) bool {
 			return false
 		case s.isOpenTimeout():
 			isOpen = true
-		case !isOpen && (hasLine[s.server] || !s.isInitial()):
+		case !isOpen && (s.term < terms[s.server] || !s.isInitial()):
 			return false
 		}
-		hasLine[s.server] = true
+		terms[s.server] = s.term
 	}
 	return true
 }
