@@ -123,7 +123,7 @@ func (r *stateReader) appendsChange() bool {
 	if now.Role != spec.Leader || now.LastIndex <= r.s.LastIndex {
 		return false
 	}
-	mayLeaveJoint := len(r.g.hiddenChanges) > 0 && r.hasOnlyLabel("AdvanceCommitIndex") // it does so once that is committed
+	mayLeaveJoint := r.g.namesChanges && len(r.g.hiddenChanges) > 0 && !r.hasOnlyLabel("ClientRequest") // no client asks for that entry
 	return r.hasOnlyLabel("ChangeConfiguration") || mayLeaveJoint || r.hasNewVoters()
 }
 
@@ -134,21 +134,26 @@ func (r *stateReader) hidesChange() bool {
 	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
 }
 
+// mostHiddenChanges is how many are remembered. Any earlier entry may then be one.
+const mostHiddenChanges = 64
+
 // noteHiddenChanges takes the new entries on a line that appends a change. They need not have "config".
 func (r *stateReader) noteHiddenChanges() {
-	const remembered = 64
 	r.g.namesChanges = r.g.namesChanges || r.hasOnlyLabel("ChangeConfiguration")
 	for _, e := range r.a.Entries {
 		if known := r.g.hiddenChanges; e.Index > r.s.LastIndex && e.Config == 0 {
-			r.g.hiddenChanges = append(known[max(0, len(known)+1-remembered):], spec.Entry{Index: e.Index, Term: e.Term})
+			r.g.hiddenChanges = append(known[max(0, len(known)+1-mostHiddenChanges):], spec.Entry{Index: e.Index, Term: e.Term})
 		}
 	}
 }
 
 // unmarkHiddenChanges keeps a state from calling such an entry a command, which every server would have to apply.
 func (r *stateReader) unmarkHiddenChanges() {
-	for i := 0; i < len(r.a.Entries) && len(r.g.hiddenChanges) > 0; i++ {
-		if e := &r.a.Entries[i]; e.Kind == spec.Command && slices.Contains(r.g.hiddenChanges, spec.Entry{Index: e.Index, Term: e.Term}) {
+	known := r.g.hiddenChanges
+	for i := 0; i < len(r.a.Entries) && len(known) > 0; i++ {
+		e := &r.a.Entries[i]
+		mayBeForgotten := len(known) == mostHiddenChanges && e.Index < known[0].Index
+		if e.Kind == spec.Command && (mayBeForgotten || slices.Contains(known, spec.Entry{Index: e.Index, Term: e.Term})) {
 			e.Kind = spec.UnknownEntry
 		}
 	}
