@@ -128,9 +128,14 @@ func (t *trial) doubtByLines(found *msgcheck.Finding) {
 }
 
 // doubtOldState doubts a finding from the first state on that may be late, or sent again. The machine has taken that for a step.
+// All states are late if they precede their steps, which only the reader of events allows for.
 func (t *trial) doubtOldState(f *Finding) {
-	if t.group.OfStates && t.lines.undated.ref != 0 && !f.Rule.Timeless {
+	switch {
+	case !t.group.OfStates, f.Rule.Timeless:
+	case t.lines.undated.ref != 0:
 		f.Doubt(afterOldState)
+	case conventions.HasLateVotes(&t.group.Recording):
+		f.Doubt("the states precede their steps, which cannot be followed once the voters change; write each state after its step")
 	}
 }
 

@@ -49,6 +49,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
+	case r.hasOnlyLabel("Apply"): // it ends at its index
 	case r.mayApplyElsewhere():
 		reach := now.LastIndex
 		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
@@ -97,7 +98,10 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 			r.g.NameOf(r.a.Server)))
 		return
 	}
-	if !r.g.hasConfigs || r.g.namesChanges { // otherwise it may be a change of the voters
+	switch {
+	case r.hasNewVoters():
+		e.Kind = spec.UnknownEntry
+	case !r.g.hasConfigs, r.g.namesChanges: // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
 	r.s.created = *e
@@ -130,6 +134,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	beside.Applied = spec.Any
 	switch {
 	case !r.g.appliesEach:
+	case r.hidesChange() && s.Has&spec.HasApplied == 0: // this step may have applied that change first
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:

@@ -30,6 +30,11 @@ func (r *stateReader) isMarkedAsRestart() bool {
 	return false
 }
 
+// precedesCrash reports whether a Restart shows its server as the leader that it was, in a program whose states precede their steps.
+func (r *stateReader) precedesCrash() bool {
+	return r.g.precedeSteps && r.role == spec.Leader && r.hasOnlyLabel("Restart")
+}
+
 // namesRestart reports whether a label surely means a restart. It caches the answer.
 func (r *reader) namesRestart(label string) bool {
 	isRestart, isKnown := r.restartLabels[label]

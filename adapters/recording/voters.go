@@ -130,8 +130,8 @@ func (r *stateReader) appendsChange() bool {
 // hidesChange reports whether a line may apply a change of the voters, and its log does not say which entry that is.
 func (r *stateReader) hidesChange() bool {
 	isChange := func(e spec.Entry) bool { return e.Config != 0 }
-	isOnlyNamed := r.hasOnlyLabel("ChangeConfiguration") && len(r.g.hiddenChanges) == 0 && !slices.ContainsFunc(r.s.log.entries, isChange)
-	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
+	isOnlyNamed := r.hasOnlyLabel("ChangeConfiguration") && !slices.ContainsFunc(r.s.log.entries, isChange)
+	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange() && !r.g.namesChanges
 }
 
 // mostHiddenChanges is how many are remembered. Any earlier entry may then be one.

@@ -24,7 +24,7 @@ type Recording struct {
 	refuted       []Excuse `state:"-"` // by the current line
 	hasRefuted    bool     `state:"-"` // by any line
 
-	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, hasUnreadHandler, hasUnreadMessage, mayTurnToStates bool
+	hasWholeStates, logsFollowWrites, hasHiddenCopy, countsByOthers, namesActions, hasUnreadHandler, hasUnreadMessage, mayTurnToStates, hasLateVotes bool
 
 	handedOver []Copy `state:"-"` // by the current line
 
@@ -83,6 +83,12 @@ func NoteMayTurnToStates(r *Recording) { r.mayTurnToStates = true }
 
 // MayTurnToStates reports whether [NoteMayTurnToStates] was called.
 func MayTurnToStates(r *Recording) bool { return r.mayTurnToStates }
+
+// NoteLateVotes notes a win among events whose states have shown the votes for it only later.
+func NoteLateVotes(r *Recording) { r.hasLateVotes = true }
+
+// HasLateVotes reports whether there was one.
+func HasLateVotes(r *Recording) bool { return r.hasLateVotes }
 
 // Copy is an entry with the hash that it has in a state. An event may have given it another.
 type Copy struct{ Index, Term, Hash uint64 }

@@ -103,13 +103,22 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.S
 		if c.LastIndex >= index {
 			d.use.showsAfter |= spec.HasLastIndex
 		}
-		return *c
+		if shown = *c; d.hasLostOwnEntry(*c) {
+			d.observeBefore(c, logEnd)
+		}
+		return shown
 	}
 	hasShrunk := d.isRecorded() && d.s.recorded.leads && d.s.queue.last.Index == 0 && c.LastIndex < min(index, d.s.recorded.end) // no request waits, which would explain that
 	if shown = *c; hasShrunk || d.l.has(names.Log) && d.showsEarlyLog(*c, spec.Entry{Index: index}) {
 		d.observeBefore(c, logEnd)
 	}
 	return shown
+}
+
+// hasLostOwnEntry reports whether the log of a leader in c ends before that of an earlier line in its term, while no request waits.
+func (d *decoder) hasLostOwnEntry(c spec.State) bool {
+	s := d.s
+	return has(&c, spec.HasLastIndex) && s.leads(c.CurrentTerm) && s.queue.last.Index == 0 && c.LastIndex < s.end && d.use.followsWrite()
 }
 
 // mayAppendAt reports whether the log in c may be from before an append at an index. One that has grown, and leaves a gap, has that entry misplaced.
@@ -137,7 +146,13 @@ func (d *decoder) endsWithRequest(c spec.State) bool {
 
 // takeLogOfRequest reads the log in the state c of a ClientRequest without an index. One that has not grown shows that they precede their steps.
 func (d *decoder) takeLogOfRequest(c *spec.State) {
-	if d.readLog(c); !has(c, spec.HasLastIndex) || d.l.isAfterStep() {
+	if d.readLog(c); !has(c, spec.HasLastIndex) {
+		return
+	}
+	if d.l.isAfterStep() {
+		if c.LastIndex > d.s.end && (d.s.endTerm == d.s.term || d.endsWithRequest(*c)) { // otherwise a no-op may be what is new
+			d.use.showsAfter |= spec.HasLastIndex
+		}
 		return
 	}
 	if c.LastIndex == d.s.end || d.endsWithNoOp(*c) {

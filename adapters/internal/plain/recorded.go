@@ -153,6 +153,9 @@ func (d *decoder) followRecordedState() {
 	s.recorded.ledUntilStop = restarts && (was.leads || was.ledUntilStop)
 	s.recorded.mayResume = s.recorded.ledUntilStop && l.event.Step != names.Stop
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
+	if s.recorded.leads && !was.leads {
+		d.noteLateVotes()
+	}
 	if was.leads && s.recorded.leads && !d.c.WholeRun {
 		d.showLeadership()
 	}

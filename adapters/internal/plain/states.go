@@ -274,7 +274,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	if has(&c, spec.HasCommit) {
 		s.commit, s.commitTerm, s.countsNext, s.told.shownIn = c.CommitIndex, 0, false, s.term
-		d.shared().committed = max(d.shared().committed, s.commit)
+		d.shared().committed, s.highestCommit = max(d.shared().committed, s.commit), max(s.highestCommit, s.commit)
 		if s.role == spec.Leader {
 			s.commitTerm, s.told.allowed = s.term, max(s.told.allowed, s.commit)
 		}

@@ -65,7 +65,10 @@ func (d *decoder) noteChangeEntry(leads bool) {
 		if index == s.lastApply+1 && !makesEntry { // an earlier line may have called it a command
 			s.loadable.add(index)
 		}
-	case leads && (!d.showsLogEnd() || d.endOnLine() > s.end || d.c.logsEarly): // otherwise its log shows that it has added none
+	case !leads:
+	case d.showsLogEnd() && d.endOnLine() > s.end && !d.c.logsEarly: // a no-op or a queued command may come before it
+		d.show(subject{kind: changeAt, index: d.endOnLine(), term: s.term}, nextEntry)
+	case !d.showsLogEnd(), d.c.logsEarly, d.actionsPrecede(): // otherwise its log shows that it has added none
 		d.show(subject{kind: changeAt, index: s.end + 1, term: s.term}, nextEntry)
 	}
 }
@@ -138,6 +141,7 @@ func (d *decoder) testConfig() {
 		return
 	}
 	d.learn(conventions.FixedVoters, false)
+	d.learn(conventions.AppliesEveryEntry, false) // their entry may have had a line under another name
 	about := "other voters"
 	if l.event.Step == names.ClientRequest && l.has(names.Index) {
 		about = l.aboutVotersOfEntry()
@@ -148,4 +152,23 @@ func (d *decoder) testConfig() {
 // aboutVotersOfEntry names that doubt if the entry of the line may be a change. A ChangeConfiguration with the same index settles it.
 func (l *line) aboutVotersOfEntry() string {
 	return fmt.Sprint("voters of entry ", l.number[names.Index])
+}
+
+// noteLateVotes takes the first state of a leader, and notes if the states of its voters still lack their votes. Read as mere states,
+// such lines would show a win by a minority.
+func (d *decoder) noteLateVotes() {
+	leader, voters := d.s, d.c.ConfigOf(d.c.Voters)
+	mayBeLate := d.c.logsOnEntry || d.c.earlyHandler != "" || d.actionsPrecede() // otherwise the votes are missing
+	if voters == nil || !mayBeLate || !d.l.has(names.Vote) || !d.knowsOrder() {
+		return
+	}
+	var inTime spec.Set
+	for _, s := range d.c.servers {
+		if s == leader || s.recorded.isOutdated || s.recorded.term > leader.term || s.recorded.term == leader.term && s.recorded.vote == leader.id {
+			inTime.Add(s.id)
+		}
+	}
+	if !voters.Quorum(inTime) {
+		conventions.NoteLateVotes(&d.c.Recording)
+	}
 }

@@ -156,6 +156,9 @@ func (d *decoder) followOffers(x *exchange) {
 	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
+	if x.result == spec.Fails && !d.l.hasFlagOfVote { // it writes nothing, whenever it is logged
+		return
+	}
 	if s.writes.offered = max(s.writes.offered, d.highestOffer(leader)); !leader.leads(d.messageTerm()) && x.result != spec.Fails {
 		s.writes.offered = spec.Any
 	}
