@@ -81,12 +81,19 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 		d.learnOwnVote(false)
 	case a.Kind == spec.Timeout && c.VotedFor == s.id, a.Kind == spec.BecomeLeader && d.winsByUnloggedVote():
 		d.learnOwnVote(true)
+	case a.Kind == spec.Timeout && c.VotedFor != spec.Nil && d.followsTimeout(): // it leaves no vote for a rival under either answer
+		d.learn(conventions.SelfVote, true)
 	case c.VotedFor == s.id && max(s.led, s.backed) == s.term && s.storedIn < s.term: // others have acted on its campaign
 		s.storedIn = s.term
 		d.storeVote(*c)
 	case lacksVote && s.hasCampaignedIn(s.term) && !d.mayNotHaveCampaigned(s, s.term):
 		d.doubtOwnVote(s, s.term, "has no vote")
 	}
+}
+
+// followsTimeout reports whether the state on the line of a Timeout cannot be that of an earlier campaign.
+func (d *decoder) followsTimeout() bool {
+	return d.l.isAfterStep() || d.c.Complete && d.l.role == spec.Candidate && d.s.entered == d.s.term
 }
 
 // winsByUnloggedVote reports whether the current server has a majority only with a vote of its own, which has no line.
