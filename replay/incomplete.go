@@ -134,7 +134,7 @@ func (t *trial) doubtOldState(f *Finding) {
 	case !t.group.OfStates, f.Rule.Timeless:
 	case t.lines.undated.ref != 0:
 		f.Doubt(afterOldState)
-	case conventions.HasLateVotes(&t.group.Recording):
+	case conventions.HasLateVotes(&t.group.Recording) && f.Rule != spec.ApplyInOrder: // the index of an Apply is never late
 		f.Doubt("the states precede their steps, which cannot be followed once the voters change; write each state after its step")
 	}
 }

@@ -57,6 +57,9 @@ func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what 
 		if m.by.basis() == hidden.LastOfBatch {
 			b.Doubt(`the line stands for a batch; log its "fromIndex", or the command of each entry`)
 		}
+		if beside := hidden.BesideOf(m.action); beside != nil && skipped.index <= beside.ChangeUpTo {
+			b.Doubt("that entry changes the voters; log it as ChangeConfiguration")
+		}
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}
 	return true

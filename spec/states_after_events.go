@@ -66,6 +66,10 @@ func (m *Machine) beginStatesAfterEvents() {
 	if m.firstConfig.config == 0 && m.Elections > 0 { // the first leader may have other voters by now
 		m.firstConfig = founding{config: m.Group.Voters, by: m.amongEvents.first}
 	}
+	if a := m.action; m.Group.Profile.ConfigOnApply && len(a.Entries) == 0 { // any request may have been a change, whose voters show only now
+		r := m.entriesOfTerm(a.After.lastTerm())
+		r.kindsShownAfter = r.kindsShownUpTo
+	}
 	conventions.NoteWholeState(&m.Group.Recording) // decoded lines have not said so
 	for between, p := range m.amongEvents.given {
 		asker := m.server(between.to)

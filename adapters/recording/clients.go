@@ -20,6 +20,7 @@ type applies struct {
 	first, last uint64
 	unshown     uint64 // it may have reached this index without such a line
 	unnamed     uint64 // likewise, if the last one has had no index
+	changeUpTo  uint64 // an entry up to here has brought the new voters beside an Apply
 	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
@@ -49,7 +50,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.hasOnlyLabel("Apply"): // it ends at its index
+	case r.hasOnlyLabel("Apply"): // see [stateReader.showApplied]
 	case r.mayApplyElsewhere():
 		reach := now.LastIndex
 		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
@@ -99,7 +100,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 		return
 	}
 	switch {
-	case r.hasNewVoters():
+	case r.hasNewVoters() && !r.g.Profile.ConfigOnApply:
 		e.Kind = spec.UnknownEntry
 	case !r.g.hasConfigs, r.g.namesChanges: // otherwise it may be a change of the voters
 		e.Kind = spec.Command
@@ -118,6 +119,10 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	if s.applies.isInCopies = isCopy; !isCopy {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}
+	if r.hidesChange() { // that is this entry, or the step has applied further ones
+		s.applies.changeUpTo = now.CommitIndex
+	}
+	beside.ChangeUpTo = s.applies.changeUpTo
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]
 		return
 	}
@@ -134,7 +139,6 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	beside.Applied = spec.Any
 	switch {
 	case !r.g.appliesEach:
-	case r.hidesChange() && s.Has&spec.HasApplied == 0: // this step may have applied that change first
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:

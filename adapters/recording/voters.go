@@ -28,6 +28,7 @@ func (r *reader) followVoters(l *line) {
 	if !isAskedFor && !beginsChange && !r.hasOtherVoters(g, l.text(keyConfig)) {
 		return
 	}
+	g.wereEvents = r.areEvents[ofState] && !isAskedFor
 	r.keepStates()
 }
 

@@ -16,6 +16,8 @@ type Beside[Message, Entry any] struct {
 	IsAsLogged            bool   // its command can be compared with that in a log
 	MayBeReworded         bool   // but may differ only in its form
 	HasOtherForm          bool   // it has another JSON type than the command of a ClientRequest
+
+	ChangeUpTo uint64 // an entry up to this index has changed the voters, and may look like a command
 }
 
 // OfState is the part of an action that points to its [Beside].
