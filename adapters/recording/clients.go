@@ -20,7 +20,7 @@ type applies struct {
 	first, last uint64
 	unshown     uint64 // it may have reached this index without such a line
 	unnamed     uint64 // likewise, if the last one has had no index
-	changeUpTo  uint64 // an entry up to here has brought the new voters beside an Apply
+	changeUpTo  uint64 // an entry up to here may be a change of the voters that looks like a command
 	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
@@ -50,7 +50,10 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.hasOnlyLabel("Apply"): // see [stateReader.showApplied]
+	case r.hidesChange() && r.s.usesChange < r.g.namedChange && !r.g.precedeSteps: // it is that one, unless that line has preceded its entry
+		r.s.usesChange = r.g.namedChange
+	case r.hidesChange() && (r.hasOnlyLabel("Apply") || r.g.namesChanges): // that has most likely had its own line, so no skip may pass
+		seen.changeUpTo = now.CommitIndex
 	case r.mayApplyElsewhere():
 		reach := now.LastIndex
 		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
@@ -100,7 +103,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 		return
 	}
 	switch {
-	case r.hasNewVoters() && !r.g.Profile.ConfigOnApply:
+	case r.hasNewVoters() && !r.g.Profile.ConfigOnApply && r.s.Config != r.g.beforeChange: // otherwise they are those of an earlier entry
 		e.Kind = spec.UnknownEntry
 	case !r.g.hasConfigs, r.g.namesChanges: // otherwise it may be a change of the voters
 		e.Kind = spec.Command
@@ -118,9 +121,6 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	isCopy := wasApplied && (isNumbered && r.a.Seq == 0 || r.repeatsTime(earlier.isInCopies))
 	if s.applies.isInCopies = isCopy; !isCopy {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
-	}
-	if r.hidesChange() { // that is this entry, or the step has applied further ones
-		s.applies.changeUpTo = now.CommitIndex
 	}
 	beside.ChangeUpTo = s.applies.changeUpTo
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]

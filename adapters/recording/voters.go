@@ -105,6 +105,9 @@ func (r *stateReader) followNamedChange() {
 	switch {
 	case r.hasOnlyLabel("ChangeConfiguration"):
 		r.g.noteVoterChange()
+		if r.role == spec.Leader {
+			r.g.beforeChange = cmp.Or(r.s.Config, r.g.Voters)
+		}
 	case r.g.hasConfigs && r.hasOnlyLabel("Apply") && r.precedesVoters(): // ApplyConfiguration may have a line of its own
 		r.a.After.AppliedIndex--
 		r.a.HasHash = false
@@ -132,7 +135,7 @@ func (r *stateReader) appendsChange() bool {
 func (r *stateReader) hidesChange() bool {
 	isChange := func(e spec.Entry) bool { return e.Config != 0 }
 	isOnlyNamed := r.hasOnlyLabel("ChangeConfiguration") && !slices.ContainsFunc(r.s.log.entries, isChange)
-	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange() && !r.g.namesChanges
+	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
 }
 
 // mostHiddenChanges is how many are remembered. Any earlier entry may then be one.
@@ -140,7 +143,9 @@ const mostHiddenChanges = 64
 
 // noteHiddenChanges takes the new entries on a line that appends a change. They need not have "config".
 func (r *stateReader) noteHiddenChanges() {
-	r.g.namesChanges = r.g.namesChanges || r.hasOnlyLabel("ChangeConfiguration")
+	if r.hasOnlyLabel("ChangeConfiguration") {
+		r.g.namesChanges, r.g.namedChange = true, r.a.After.LastIndex
+	}
 	for _, e := range r.a.Entries {
 		if known := r.g.hiddenChanges; e.Index > r.s.LastIndex && e.Config == 0 {
 			r.g.hiddenChanges = append(known[max(0, len(known)+1-mostHiddenChanges):], spec.Entry{Index: e.Index, Term: e.Term})

@@ -171,7 +171,7 @@ func (d *decoder) testCommitter(c spec.State) {
 	if d.c.hasSent(spec.AppendEntriesRequest) && !d.use.ofFollowers {
 		readBack = 0
 	}
-	if hasRestarted && d.isAction() && c.CommitIndex > max(readBack, s.loadedCommit) {
+	if hasRestarted && d.isAction() && c.CommitIndex > max(readBack, min(s.loadedCommit, s.highestCommit)) {
 		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
 	}
 }

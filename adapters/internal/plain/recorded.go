@@ -2,7 +2,6 @@ package plain
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -21,9 +20,9 @@ func (l *line) hasWholeState() bool {
 	return l.paths[names.Log] != "" || l.hasNullLog || hasEnd
 }
 
-// showsCommit reports whether a line has the commit index where such a state has it: beside the action, or under "after" or "state".
+// showsCommit reports whether a line has the commit index where such a state has it: beside the action, or under "after".
 func (l *line) showsCommit() bool {
-	return l.has(names.Commit) || l.has(names.NewCommit) && (l.isAfterStep() || strings.HasPrefix(l.paths[names.NewCommit], "state."))
+	return l.has(names.Commit) || l.has(names.NewCommit) && l.isAfterStep()
 }
 
 // ownCommit returns that index as the paper counts.

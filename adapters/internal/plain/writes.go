@@ -153,7 +153,7 @@ func (d *decoder) followOffers(x *exchange) {
 	if !d.l.event.Receives || !d.isRecorded() {
 		return
 	}
-	if s.end > s.writes.offered && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
+	if s.end > max(s.writes.offered, s.lastSnapshot, s.recorded.snapshot.Index) && s.led == 0 && !s.writes.hasSnapshot && d.c.isReadFromStart {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
 	if x.result == spec.Fails && !d.l.hasFlagOfVote { // it writes nothing, whenever it is logged
