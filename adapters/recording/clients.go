@@ -50,11 +50,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.hidesChange() && r.s.usesChange < r.g.namedChange && !r.g.precedeSteps: // it is that one, unless that line has preceded its entry
-		r.s.usesChange = r.g.namedChange
-	case r.hidesChange() && (r.hasOnlyLabel("Apply") || r.g.namesChanges): // that has most likely had its own line, so no skip may pass
-		seen.changeUpTo = now.CommitIndex
-	case r.mayApplyElsewhere():
+	case r.mayLoadSnapshot(), r.hidesChange() && !r.placeChange():
 		reach := now.LastIndex
 		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
 			reach = spec.Any
@@ -78,11 +74,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	}
 }
 
-// mayApplyElsewhere reports whether the step of a line may move the state machine without showing the index.
-func (r *stateReader) mayApplyElsewhere() bool {
-	if r.hidesChange() {
-		return true
-	}
+// mayLoadSnapshot reports whether the step of a line may do that without showing the index.
+func (r *stateReader) mayLoadSnapshot() bool {
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
 	if showsSnapshots || r.role == spec.Leader {
 		return false
@@ -105,7 +98,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	switch {
 	case r.hasNewVoters() && !r.g.Profile.ConfigOnApply && r.s.Config != r.g.beforeChange: // otherwise they are those of an earlier entry
 		e.Kind = spec.UnknownEntry
-	case !r.g.hasConfigs, r.g.namesChanges: // otherwise it may be a change of the voters
+	case !r.g.hasConfigs, r.g.namedChanges > 0: // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
 	r.s.created = *e

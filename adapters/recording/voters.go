@@ -127,7 +127,7 @@ func (r *stateReader) appendsChange() bool {
 	if now.Role != spec.Leader || now.LastIndex <= r.s.LastIndex {
 		return false
 	}
-	mayLeaveJoint := r.g.namesChanges && len(r.g.hiddenChanges) > 0 && !r.hasOnlyLabel("ClientRequest") // no client asks for that entry
+	mayLeaveJoint := r.g.namedChanges > 0 && len(r.g.hiddenChanges) > 0 && !r.hasOnlyLabel("ClientRequest") // no client asks for that entry
 	return r.hasOnlyLabel("ChangeConfiguration") || mayLeaveJoint || r.hasNewVoters()
 }
 
@@ -138,13 +138,26 @@ func (r *stateReader) hidesChange() bool {
 	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
 }
 
+// placeChange takes such a line, and reports whether the entry of that change has most likely had a line too. No skip may pass then.
+func (r *stateReader) placeChange() bool {
+	switch s := r.s; {
+	case s.usedChanges < r.g.namedChanges && !r.g.precedeSteps: // it is a named one, whose line has shown its entry
+		s.usedChanges++
+	case r.g.namedChanges > 0, r.hasOnlyLabel("Apply"):
+		s.applies.changeUpTo = r.a.After.CommitIndex
+	default:
+		return false
+	}
+	return true
+}
+
 // mostHiddenChanges is how many are remembered. Any earlier entry may then be one.
 const mostHiddenChanges = 64
 
 // noteHiddenChanges takes the new entries on a line that appends a change. They need not have "config".
 func (r *stateReader) noteHiddenChanges() {
 	if r.hasOnlyLabel("ChangeConfiguration") {
-		r.g.namesChanges, r.g.namedChange = true, r.a.After.LastIndex
+		r.g.namedChanges++
 	}
 	for _, e := range r.a.Entries {
 		if known := r.g.hiddenChanges; e.Index > r.s.LastIndex && e.Config == 0 {
