@@ -58,7 +58,7 @@ func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what 
 			b.Doubt(`the line stands for a batch; log its "fromIndex", or the command of each entry`)
 		}
 		if beside := hidden.BesideOf(m.action); beside != nil && skipped.index <= beside.ChangeUpTo {
-			b.Doubt("that entry changes the voters; log it as ChangeConfiguration")
+			b.Doubt("that entry changes the voters; log it as ChangeConfiguration, with the state after that step")
 		}
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}

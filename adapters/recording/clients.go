@@ -50,12 +50,10 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.mayLoadSnapshot(), r.hidesChange() && !r.placeChange():
-		reach := now.LastIndex
-		if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
-			reach = spec.Any
-		}
-		seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
+	case r.mayLoadSnapshot():
+		r.allowUnshownApplies()
+	case r.hidesChange():
+		r.followHiddenChange()
 	}
 	if !r.hasEntry && !r.createsEntry || !r.namesAction() {
 		return
@@ -74,7 +72,17 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	}
 }
 
-// mayLoadSnapshot reports whether the step of a line may do that without showing the index.
+// allowUnshownApplies lets the step of a line move the state machine over what is committed.
+func (r *stateReader) allowUnshownApplies() {
+	now, seen := &r.a.After, &r.s.applies
+	reach := now.LastIndex
+	if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
+		reach = spec.Any
+	}
+	seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
+}
+
+// mayLoadSnapshot reports whether the step of a line may load one without showing the index.
 func (r *stateReader) mayLoadSnapshot() bool {
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
 	if showsSnapshots || r.role == spec.Leader {
@@ -96,7 +104,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 		return
 	}
 	switch {
-	case r.hasNewVoters() && !r.g.Profile.ConfigOnApply && r.s.Config != r.g.beforeChange: // otherwise they are those of an earlier entry
+	case r.requestsChange():
 		e.Kind = spec.UnknownEntry
 	case !r.g.hasConfigs, r.g.namedChanges > 0: // otherwise it may be a change of the voters
 		e.Kind = spec.Command

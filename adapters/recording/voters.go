@@ -138,17 +138,22 @@ func (r *stateReader) hidesChange() bool {
 	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
 }
 
-// placeChange takes such a line, and reports whether the entry of that change has most likely had a line too. No skip may pass then.
-func (r *stateReader) placeChange() bool {
+// followHiddenChange takes such a line. If the entry of that change has most likely had a line too, no skip may pass.
+func (r *stateReader) followHiddenChange() {
 	switch s := r.s; {
 	case s.usedChanges < r.g.namedChanges && !r.g.precedeSteps: // it is a named one, whose line has shown its entry
 		s.usedChanges++
 	case r.g.namedChanges > 0, r.hasOnlyLabel("Apply"):
 		s.applies.changeUpTo = r.a.After.CommitIndex
 	default:
-		return false
+		r.allowUnshownApplies()
 	}
-	return true
+}
+
+// requestsChange reports whether the new voters beside a ClientRequest come from its own entry.
+func (r *stateReader) requestsChange() bool {
+	mayBeOfEarlierEntry := r.g.Profile.ConfigOnApply || r.s.Config == r.g.beforeChange
+	return r.hasNewVoters() && !mayBeOfEarlierEntry
 }
 
 // mostHiddenChanges is how many are remembered. Any earlier entry may then be one.
