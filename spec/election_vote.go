@@ -128,7 +128,8 @@ func (m *Machine) prepareGrant(s *server, msg *Message) grant {
 	unasked := g.request == nil && (s.role.possible.has(Candidate) || mayArriveLate)
 	mayBeFirst := m.Group.WholeRun && m.missing.impliedMessages && s.vote.may(Nil) // no line has cast it
 	repeated := s.vote.may(s.id) && (g.request == nil || !mayBeFirst && !m.mayGrant(s, g.request))
-	if msg.To == s.id && (unasked || repeated) {
+	handlesAsFollower := m.Group.WholeRun && s.role.possible == only(Follower) && g.request != nil && g.request.by.Ref == m.ref // like any other request
+	if msg.To == s.id && (unasked || repeated && !handlesAsFollower) {
 		return g
 	}
 	g.offer, g.needsRequest = g.request, true
