@@ -24,6 +24,7 @@ var breachOfExcused = [...]struct {
 	conventions.UnshownVotes:   {spec.ElectionQuorum, "becomes leader", []spec.Field{spec.FieldRole}},
 	conventions.UncausedTerm:   {spec.TermHasCause, "enters that term", []spec.Field{spec.FieldTerm}},
 	conventions.UnaskedVote:    {spec.GrantAnswersRequest, "votes", []spec.Field{spec.FieldVote, spec.FieldTerm}},
+	conventions.NeedlessCut:    {spec.TruncateNeedsConflict, "truncates", []spec.Field{spec.FieldEntryIndex}},
 }
 
 // listRefuted lists the lines whose excuse the line of a has refuted.

@@ -30,6 +30,7 @@ const (
 	UnshownVotes                      // a win whose voters may have logged before they voted
 	UncausedTerm                      // a term whose election may have a late line
 	UnaskedVote                       // likewise for a vote
+	NeedlessCut                       // a truncation without a conflict, whose entries may be written again
 )
 
 // HasExcuse reports whether a habit explains some line already.

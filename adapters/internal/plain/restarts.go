@@ -193,4 +193,5 @@ func (s *server) restart(guesses []conventions.Guess) {
 	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
 	s.loadable.add(max(s.lastSnapshot, s.recorded.snapshot.Index))
 	s.loadable.hidesStart = true
+	s.copied = leadersCopy{} // a crash may tear its last write
 }
