@@ -45,11 +45,17 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		r.noteHiddenChanges()
 	}
 	r.unmarkHiddenChanges()
-	switch now, seen := &r.a.After, &r.s.applies; {
+	now, seen := &r.a.After, &r.s.applies
+	if r.s.Has == 0 { // a server that has committed without a request may have got its data from a backup
+		seen.isFromStart = r.hasKeysOfActions() && (now.CommitIndex == 0 || r.eventOf(r.onlyLabel()).Step == names.AppendEntries)
+	}
+	switch {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
+	case r.endOfSnapshot(rec) != 0:
+		seen.unshown = max(seen.unshown, r.endOfSnapshot(rec))
 	case r.mayLoadSnapshot():
 		r.allowUnshownApplies()
 	case r.hidesChange():
@@ -82,6 +88,17 @@ func (r *stateReader) allowUnshownApplies() {
 	seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
 }
 
+// endOfSnapshot returns the index on a follower's line of the action Snapshot, which may load a leader's. Otherwise it returns 0.
+func (r *stateReader) endOfSnapshot(rec *ingest.Record) uint64 {
+	if r.role == spec.Leader || !r.hasOnlyLabel("Snapshot") {
+		return 0
+	}
+	if beside := r.events.ReadBeside(rec, r.a); beside != nil {
+		return beside.Entries[0].Index
+	}
+	return 0
+}
+
 // mayLoadSnapshot reports whether the step of a line may load one without showing the index.
 func (r *stateReader) mayLoadSnapshot() bool {
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
@@ -95,12 +112,20 @@ func (r *stateReader) mayLoadSnapshot() bool {
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
-	if r.has(keyLog) || e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
+	if r.role != spec.Leader && e.Index != 0 && r.hasKeysOfActions() { // one that only passes a request on has no index for it
+		e.HasHash = false
+		hidden.SetBeside(r.a, beside)
+		return
+	}
+	if e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
 		return
 	}
 	if e.Term = now.LastTerm; e.Index == last.Index && e.Term == last.Term && e.Hash != last.Hash {
 		r.raise("repeated ClientRequest", rec.Ref, fmt.Sprintf(`%s takes a second command at one index; if it is no new entry, or follows that one, leave out "index"`,
 			r.g.NameOf(r.a.Server)))
+		return
+	}
+	if r.s.created = *e; r.has(keyLog) {
 		return
 	}
 	switch {
@@ -109,7 +134,6 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	case !r.g.hasConfigs, r.g.namedChanges > 0: // otherwise it may be a change of the voters
 		e.Kind = spec.Command
 	}
-	r.s.created = *e
 	r.g.created.Note(*e, r.events.CommandBeside(rec, r.a, 0))
 	hidden.SetBeside(r.a, beside)
 }
@@ -124,7 +148,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}
 	beside.ChangeUpTo = s.applies.changeUpTo
-	if e.Index > now.CommitIndex && !r.g.hasMessages { // see [stateReader.doubtContradiction]
+	if e.Index > now.CommitIndex && !r.g.hasMessages && !r.hasKeysOfActions() { // see [stateReader.doubtContradiction]
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash
@@ -143,7 +167,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	case s.Has&spec.HasApplied != 0:
 		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), s.AppliedIndex, now.SnapshotIndex)
 	case earlier.last != 0, earlier.isFromStart:
-		beside.Applied = max(earlier.last, earlier.unshown, earlier.unnamed, now.SnapshotIndex)
+		beside.Applied = max(cmp.Or(earlier.last, r.g.bootstrapped), earlier.unshown, earlier.unnamed, now.SnapshotIndex)
 	}
 	hidden.SetBeside(r.a, beside)
 }

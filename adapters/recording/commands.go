@@ -7,7 +7,6 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -18,7 +17,8 @@ func hasCommand(e spec.Entry) bool { return e.HasHash && e.Hash != entry.HashOfN
 
 // isAsLogged reports whether an entry has the command that the log of its server, or the line of its ClientRequest, has shown.
 func (r *stateReader) isAsLogged(e spec.Entry) bool {
-	return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.g.created.At(e.Index).Hash() || e.Hash == r.s.created.Hash)
+	isLastRequest := e.Hash == r.s.created.Hash && !r.has(keyLog)
+	return hasCommand(e) && (e.Hash == r.s.log.at(e.Index).Hash || e.Hash == r.g.created.At(e.Index).Hash() || isLastRequest)
 }
 
 // likenessOf compares the command at some place on a line, which is that of e, with the one in the log.
@@ -49,7 +49,7 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 				r.raise("cut command", rec.Ref, entry.WhyCut)
 			}
 		}
-		if !e.HasHash || r.has(keyLog) { // that log knows better
+		if !e.HasHash || r.has(keyLog) || r.g.mayBeChange(*e) { // that log knows better
 			e.Kind = spec.UnknownEntry
 		}
 	}
@@ -59,9 +59,9 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g, e := r.g, beside.Entries[0]
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
-	followsEvents := r.s.applies.isFromStart && !beside.MayBeReworded // those compare a text from the first
-	isChange := r.s.log.at(e.Index).Config != 0                       // its command may only describe it
-	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && conventions.NamesActions(&g.Recording)
+	followsEvents := r.s.applies.isFromStart && !beside.MayBeReworded                 // those compare a text from the first
+	isChange := r.s.log.at(e.Index).Config != 0 || g.mayBeChange(r.s.log.at(e.Index)) // its command may only describe it
+	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && r.hasKeysOfActions()
 	if beside.IsAsLogged = beside.IsAsLogged && !isChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}

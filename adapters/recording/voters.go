@@ -164,7 +164,11 @@ func (r *stateReader) noteHiddenChanges() {
 	if r.hasOnlyLabel("ChangeConfiguration") {
 		r.g.namedChanges++
 	}
-	for _, e := range r.a.Entries {
+	entries := r.a.Entries
+	if !r.has(keyLog) { // a request may yet show that entry with a command
+		entries = []spec.Entry{{Index: r.a.After.LastIndex, Term: r.a.After.LastTerm}}
+	}
+	for _, e := range entries {
 		if known := r.g.hiddenChanges; e.Index > r.s.LastIndex && e.Config == 0 {
 			r.g.hiddenChanges = append(known[max(0, len(known)+1-mostHiddenChanges):], spec.Entry{Index: e.Index, Term: e.Term})
 		}
@@ -173,14 +177,18 @@ func (r *stateReader) noteHiddenChanges() {
 
 // unmarkHiddenChanges keeps a state from calling such an entry a command, which every server would have to apply.
 func (r *stateReader) unmarkHiddenChanges() {
-	known := r.g.hiddenChanges
-	for i := 0; i < len(r.a.Entries) && len(known) > 0; i++ {
-		e := &r.a.Entries[i]
-		mayBeForgotten := len(known) == mostHiddenChanges && e.Index < known[0].Index
-		if e.Kind == spec.Command && (mayBeForgotten || slices.Contains(known, spec.Entry{Index: e.Index, Term: e.Term})) {
-			e.Kind = spec.UnknownEntry
+	for i, e := range r.a.Entries {
+		if e.Kind == spec.Command && r.g.mayBeChange(e) {
+			r.a.Entries[i].Kind = spec.UnknownEntry
 		}
 	}
+}
+
+// mayBeChange reports whether an entry may be one of those.
+func (g *group) mayBeChange(e spec.Entry) bool {
+	known := g.hiddenChanges
+	mayBeForgotten := len(known) == mostHiddenChanges && e.Index < known[0].Index
+	return mayBeForgotten || slices.Contains(known, spec.Entry{Index: e.Index, Term: e.Term})
 }
 
 // precedesVoters reports whether a state has just applied a committed change, and still has the voters from before that.

@@ -66,7 +66,9 @@ func (d *decoder) CommandBeside(rec *ingest.Record, state *spec.Action, place in
 }
 
 // stepsOfEntries has the actions that are about one entry, and change no variable by which a state would show that.
-var stepsOfEntries = map[names.Step]spec.Kind{names.ClientRequest: spec.ClientRequest, names.Apply: spec.Apply, names.Acknowledge: spec.Acknowledge}
+var stepsOfEntries = map[names.Step]spec.Kind{
+	names.ClientRequest: spec.ClientRequest, names.Apply: spec.Apply, names.Acknowledge: spec.Acknowledge, names.Snapshot: spec.TakeSnapshot,
+}
 
 // entryBeside returns the step of the current line and its entry, or nil if it has none.
 func (d *decoder) entryBeside() *Beside {

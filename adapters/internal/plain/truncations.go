@@ -65,4 +65,6 @@ func (d *decoder) excuseCut() {
 }
 
 // needlessCut names that doubt.
-func (d *decoder) needlessCut() string { return d.ownAction(fmt.Sprint("Truncate in term ", d.s.copied.term)) }
+func (d *decoder) needlessCut() string {
+	return d.ownAction(fmt.Sprint("Truncate in term ", d.s.copied.term))
+}
