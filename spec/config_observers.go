@@ -33,6 +33,9 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
+	if c := m.Group.ConfigOf(a.After.Config); m.lineIsState && c != nil && c.IsVoter(s.id) { // beside its voters, a BecomeVoter is not read
+		s.voters.changeSuffrage(BecomesVoter, m.ref)
+	}
 	keepsShownConfig := !m.lineIsState && s.voters.shownAt != 0
 	switch e := &m.electorate; {
 	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its own states show its voters
