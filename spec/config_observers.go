@@ -33,7 +33,7 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
-	if c := m.Group.ConfigOf(a.After.Config); m.lineIsState && c != nil && c.IsVoter(s.id) { // beside its voters, a BecomeVoter is not read
+	if s.voters.observerSince != 0 && m.showsPromotion(s, a) { // the line of its BecomeVoter may follow
 		s.voters.changeSuffrage(BecomesVoter, m.ref)
 	}
 	keepsShownConfig := !m.lineIsState && s.voters.shownAt != 0
@@ -49,6 +49,12 @@ func (m *Machine) followVoters(s *server, a *Action) {
 		s.voters.countBy(0, 0)
 	}
 	m.checkObserverAbstains(s, a)
+}
+
+// showsPromotion reports whether the state a has s among its voters, and the last one of s has not.
+func (m *Machine) showsPromotion(s *server, a *Action) bool {
+	was, now := m.Group.ConfigOf(s.votersInUse.config), m.Group.ConfigOf(a.After.Config)
+	return was != nil && now != nil && !was.IsVoter(s.id) && now.IsVoter(s.id)
 }
 
 // checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.
@@ -71,6 +77,9 @@ func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 // changeSuffrage makes s an observer or a voter. It also updates the voters of the group, if they are one known set.
 func (m *Machine) changeSuffrage(s *server, change Suffrage) {
 	s.voters.changeSuffrage(change, m.ref)
+	if m.lineIsState && m.action.shows(HasConfig) { // the states show the voters
+		return
+	}
 	m.electorate.changedAt = m.ref
 	m.noteAssumption("instant-voters")
 	before := cmp.Or(m.electorate.now, m.Group.Voters)

@@ -57,8 +57,12 @@ func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what 
 		if m.by.basis() == hidden.LastOfBatch {
 			b.Doubt(`the line stands for a batch; log its "fromIndex", or the command of each entry`)
 		}
-		if beside := hidden.BesideOf(m.action); beside != nil && skipped.index <= beside.ChangeUpTo {
+		switch beside := hidden.BesideOf(m.action); {
+		case beside == nil:
+		case skipped.index <= beside.ChangeUpTo:
 			b.Doubt("that entry changes the voters; log it as ChangeConfiguration, with the state after that step")
+		case skipped.index <= beside.LoadedUpTo:
+			b.Doubt(`its Snapshot has loaded a leader's; add "lastApplied" to each state`)
 		}
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}

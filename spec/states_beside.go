@@ -80,7 +80,6 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	case step.Kind == Send:
 		m.judgeAnswerOfState(s, step, &beside.Received)
 	case step.Kind == ClientRequest: // the state has had that step, without the command
-		m.checkRole(s, Leader, EntryOrigin, "appends a new entry")
 		m.checkHoldsContents(s, &step.Entries[0])
 	case step.Kind != Observe:
 		m.judgeEntryOfState(s, step, beside)

@@ -21,6 +21,7 @@ type applies struct {
 	unshown     uint64 // it may have reached this index without such a line
 	unnamed     uint64 // likewise, if the last one has had no index
 	changeUpTo  uint64 // an entry up to here may be a change of the voters that looks like a command
+	loadedUpTo  uint64 // a Snapshot up to here may have been a leader's, although the log has not shown that
 	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
@@ -46,16 +47,16 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	}
 	r.unmarkHiddenChanges()
 	now, seen := &r.a.After, &r.s.applies
-	if r.s.Has == 0 { // a server that has committed without a request may have got its data from a backup
-		seen.isFromStart = r.hasKeysOfActions() && (now.CommitIndex == 0 || r.eventOf(r.onlyLabel()).Step == names.AppendEntries)
+	if r.s.Has == 0 && r.g.followsEvents { // a server that has entries without a request may have got its data from a backup
+		seen.isFromStart = now.LastIndex == 0 || r.eventOf(r.onlyLabel()).Step == names.AppendEntries
 	}
 	switch {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.endOfSnapshot(rec) != 0:
-		seen.unshown = max(seen.unshown, r.endOfSnapshot(rec))
+	case r.hasOnlyLabel("Snapshot") && r.role != spec.Leader:
+		r.followSnapshot(rec)
 	case r.mayLoadSnapshot():
 		r.allowUnshownApplies()
 	case r.hidesChange():
@@ -80,47 +81,56 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 
 // allowUnshownApplies lets the step of a line move the state machine over what is committed.
 func (r *stateReader) allowUnshownApplies() {
-	now, seen := &r.a.After, &r.s.applies
+	r.s.applies.unshown = max(r.s.applies.unshown, r.committedInLog())
+}
+
+// committedInLog returns how far the log of a server may be committed after the step of its line.
+func (r *stateReader) committedInLog() uint64 {
+	now := &r.a.After
 	reach := now.LastIndex
 	if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
 		reach = spec.Any
 	}
-	seen.unshown = max(seen.unshown, min(r.g.highestCommit, reach), now.CommitIndex)
+	return max(min(r.g.highestCommit, reach), now.CommitIndex)
 }
 
-// endOfSnapshot returns the index on a follower's line of the action Snapshot, which may load a leader's. Otherwise it returns 0.
-func (r *stateReader) endOfSnapshot(rec *ingest.Record) uint64 {
-	if r.role == spec.Leader || !r.hasOnlyLabel("Snapshot") {
-		return 0
-	}
+// followSnapshot takes a follower's line of the action Snapshot, which takes its own or loads a leader's.
+func (r *stateReader) followSnapshot(rec *ingest.Record) {
+	seen, end := &r.s.applies, uint64(spec.Any)
 	if beside := r.events.ReadBeside(rec, r.a); beside != nil {
-		return beside.Entries[0].Index
+		end = beside.Entries[0].Index
 	}
-	return 0
+	switch {
+	case r.mayLoadSnapshot():
+		seen.unshown = max(seen.unshown, min(end, r.committedInLog()))
+	case end <= r.g.highestCommit: // a load may leave the entries in the log
+		seen.loadedUpTo = end
+	}
 }
 
 // mayLoadSnapshot reports whether the step of a line may load one without showing the index.
 func (r *stateReader) mayLoadSnapshot() bool {
-	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails
+	e := r.eventOf(r.onlyLabel())
+	mayFillLog := e.Step == names.InstallSnapshot && r.s.applies.last == 0 // some programs send a new server all entries with it
+	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails && !mayFillLog
 	if showsSnapshots || r.role == spec.Leader {
 		return false
 	}
-	e := r.eventOf(r.onlyLabel())
 	return e.Certainty != names.Stated || slices.Contains([]names.Step{names.Observe, names.Snapshot, names.InstallSnapshot}, e.Step)
 }
 
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
-	if r.role != spec.Leader && e.Index != 0 && r.hasKeysOfActions() { // one that only passes a request on has no index for it
-		e.HasHash = false
-		hidden.SetBeside(r.a, beside)
+	if r.role != spec.Leader && e.Index != 0 && r.g.followsEvents {
+		r.raise("request of a follower", rec.Ref, fmt.Sprintf(`%s gives a request an index, although it does not lead; if it appends nothing, leave out "index"`, r.g.NameOf(r.a.Server)))
 		return
 	}
 	if e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
 		return
 	}
-	if e.Term = now.LastTerm; e.Index == last.Index && e.Term == last.Term && e.Hash != last.Hash {
+	mayShareEntry := r.has(keyLog) && r.s.log.at(e.Index).Hash != last.Hash // as in a batch
+	if e.Term = now.LastTerm; e.Index == last.Index && e.Term == last.Term && e.Hash != last.Hash && !mayShareEntry {
 		r.raise("repeated ClientRequest", rec.Ref, fmt.Sprintf(`%s takes a second command at one index; if it is no new entry, or follows that one, leave out "index"`,
 			r.g.NameOf(r.a.Server)))
 		return
@@ -147,8 +157,9 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	if s.applies.isInCopies = isCopy; !isCopy {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}
-	beside.ChangeUpTo = s.applies.changeUpTo
-	if e.Index > now.CommitIndex && !r.g.hasMessages && !r.hasKeysOfActions() { // see [stateReader.doubtContradiction]
+	beside.ChangeUpTo, beside.LoadedUpTo = s.applies.changeUpTo, s.applies.loadedUpTo
+	if e.Index > now.CommitIndex && !r.g.hasMessages { // its server may set the commit index afterwards
+		r.raise("answer", rec.Ref, "this line applies an entry beyond its commit index")
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash

@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/internal/entry"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -59,9 +60,10 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g, e := r.g, beside.Entries[0]
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
-	followsEvents := r.s.applies.isFromStart && !beside.MayBeReworded                 // those compare a text from the first
+	followsEvents := g.followsEvents && !beside.MayBeReworded                         // those compare a text from the first
 	isChange := r.s.log.at(e.Index).Config != 0 || g.mayBeChange(r.s.log.at(e.Index)) // its command may only describe it
-	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && r.hasKeysOfActions()
+	namesActions := g.followsEvents || conventions.NamesActions(&g.Recording)
+	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && namesActions
 	if beside.IsAsLogged = beside.IsAsLogged && !isChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}

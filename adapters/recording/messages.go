@@ -32,12 +32,7 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 
 // namesAction reports whether the label of a state, if it has the name of an action, is more than a program's own word.
 func (r *stateReader) namesAction() bool {
-	return r.isAction || r.g.hasMessages || r.hasKeysOfActions()
-}
-
-// hasKeysOfActions reports whether the lines of the group would go to the reader of events, but for their voters or their disks.
-func (r *stateReader) hasKeysOfActions() bool {
-	return r.g.wereEvents || conventions.NamesActions(&r.g.Recording) && (r.isAction || r.line.wrapper == "after")
+	return r.isAction || r.g.hasMessages || r.g.wereEvents || r.line.wrapper == "after" && conventions.NamesActions(&r.g.Recording)
 }
 
 // eventOf is [names.EventOf], which is slow, with a cache.

@@ -50,7 +50,7 @@ func (r *stateReader) followRoles(rec *ingest.Record) {
 	}
 	change := suffrages[r.onlyLabel()]
 	r.g.hasObservers = r.g.hasObservers || change != 0
-	if r.namesAction() && !r.g.hasConfigs { // otherwise the states show the voters
+	if r.namesAction() && (!r.g.hasConfigs || r.g.followsEvents) { // otherwise a learner may vote, as its configuration allows
 		r.a.Suffrage = change
 	}
 }

@@ -18,6 +18,7 @@ type Beside[Message, Entry any] struct {
 	HasOtherForm          bool   // it has another JSON type than the command of a ClientRequest
 
 	ChangeUpTo uint64 // an entry up to this index has changed the voters, and may look like a command
+	LoadedUpTo uint64 // a snapshot up to this index may have been loaded, although the log has not changed
 }
 
 // OfState is the part of an action that points to its [Beside].

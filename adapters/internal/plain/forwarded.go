@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
@@ -23,9 +24,13 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	return hasNoNewEntry || followsEarlyHandler || mayBeMereLabel && d.mayHaveReceived(c)
 }
 
-// dropIndexOfRefusal removes the index 0 from a follower's ClientRequest. A function that refuses a request often returns that.
+// dropIndexOfRefusal reads the index -1 of a ClientRequest, or 0 on a follower. A function that refuses a request often returns those.
 func (d *decoder) dropIndexOfRefusal() {
-	if l := d.l; l.event.Step == names.ClientRequest && l.role == spec.Follower && l.isZero(names.Index) && !d.holds(conventions.IndexesFromZero) {
+	switch l := d.l; {
+	case l.event.Step != names.ClientRequest:
+	case l.hasNegative(names.Index) && cmp.Or(l.role, d.s.role) != spec.Leader:
+		l.present[names.Index], l.result = false, spec.Fails
+	case l.role == spec.Follower && l.isZero(names.Index) && !d.holds(conventions.IndexesFromZero):
 		l.present[names.Index] = false
 	}
 }

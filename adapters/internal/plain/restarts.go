@@ -176,6 +176,7 @@ func (d *decoder) restart(c spec.State) {
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
 	d.step(spec.Restart, c)
+	d.forgetCopy()
 	s.restart(d.guesses)
 	if has(&c, spec.HasCommit) { // for more than it has loaded, it needs another request
 		s.told.commit, s.told.allowed = min(s.told.commit, c.CommitIndex), min(s.told.allowed, c.CommitIndex)
@@ -193,5 +194,4 @@ func (s *server) restart(guesses []conventions.Guess) {
 	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
 	s.loadable.add(max(s.lastSnapshot, s.recorded.snapshot.Index))
 	s.loadable.hidesStart = true
-	s.copied = leadersCopy{} // a crash may tear its last write
 }

@@ -15,8 +15,8 @@ import (
 func (d *decoder) compacts() {
 	d.hidesRequests()
 	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
-	d.excuseCut()
-	d.s.writes.hasSnapshot, d.s.hasCompacted, d.s.copied = true, true, leadersCopy{}
+	d.forgetCopy()
+	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
 	d.learn(conventions.Compaction, true)
 	d.learn(conventions.AppliesEveryEntry, false)
 }

@@ -134,7 +134,7 @@ func (d *decoder) announce(t timeoutLine) {
 
 	mayCampaign := !s.leads(max(t.CurrentTerm, s.term)) && !s.observes && !d.changesNothing(t)
 	isNoMereTimer := d.use.habit.lastBegun != 0 && d.c.first.title == "" && d.timeoutNames() == 1
-	if s.leads(t.CurrentTerm) && l.namesAction() && isNoMereTimer && t.Role != spec.Follower {
+	if s.leads(t.CurrentTerm) && l.namesAction() && d.c.Complete && isNoMereTimer && t.Role != spec.Follower {
 		d.raise("timeout of leader", fmt.Sprintf("%s has a %s while it leads term %d", d.c.NameOf(s.id), l.title, s.term))
 	}
 	a := d.step(spec.Observe, t.State)

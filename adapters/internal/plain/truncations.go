@@ -36,10 +36,14 @@ func (d *decoder) followCopy(term uint64, entries []spec.Entry) {
 // testConflict doubts a Truncate in a term, from an index on, if that removes entries of its leader.
 func (d *decoder) testConflict(term, from uint64) {
 	copied := &d.s.copied
-	if copied.term != term || copied.overwrites {
+	mayHaveNewLeader := d.shared().highestTerm > term // the line may precede the change of its term
+	if copied.isCut {
+		return
+	}
+	if copied.term != term || copied.overwrites || mayHaveNewLeader {
 		*copied = leadersCopy{term: term}
 	}
-	if copied.isCut || from > copied.end {
+	if from > copied.end {
 		return
 	}
 	copied.isCut = true
@@ -51,12 +55,20 @@ func (d *decoder) testConflict(term, from uint64) {
 
 // refuteCut takes a follower's yes m. If that ends its request below the removed entries, they have not come back.
 func (d *decoder) refuteCut(m spec.Message) {
-	if copied := d.s.copied; copied.isCut && m.Term == copied.term && m.Has&spec.MsgMatch != 0 && m.Match < copied.end {
+	copied := d.s.copied
+	wasAcknowledged := d.s.hasFrom(m.Term, copied.end) // otherwise it may have undone a write that failed
+	if copied.isCut && wasAcknowledged && m.Term == copied.term && m.Has&spec.MsgMatch != 0 && m.Match < copied.end {
 		d.refute(d.needlessCut(), fmt.Sprintf("accepts a request that ends at %d", m.Match))
 	}
 }
 
-// excuseCut settles that doubt, since the entries have come back, or a snapshot has replaced them.
+// forgetCopy takes a snapshot or a restart. The one may replace the log, and the other may have torn its last write.
+func (d *decoder) forgetCopy() {
+	d.excuseCut()
+	d.s.copied = leadersCopy{}
+}
+
+// excuseCut settles that doubt.
 func (d *decoder) excuseCut() {
 	if d.s.copied.isCut {
 		conventions.Settle(&d.c.Recording, d.needlessCut())
