@@ -87,6 +87,13 @@ func (ls *Logs) all() []Log { return ls.of[:ls.n] }
 // one returns the log if only one is possible.
 func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 
+// oneButForCuts returns the log if the possible ones differ only in how much of its end may be gone.
+func (ls *Logs) oneButForCuts() (l *Log, only bool) {
+	l = &ls.of[0]
+	differs := func(other Log) bool { return other.Base != l.Base || other.End != l.End }
+	return l, ls.isBounded() && !slices.ContainsFunc(ls.all(), differs)
+}
+
 // lastShown returns the log that a line has shown last. The others may have followed from it. It means nothing if any log is possible.
 func (ls *Logs) lastShown() *Log { return &ls.of[0] }
 

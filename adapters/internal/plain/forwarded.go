@@ -29,7 +29,10 @@ func (d *decoder) dropIndexOfRefusal() {
 	switch l := d.l; {
 	case l.event.Step != names.ClientRequest:
 	case l.hasNegative(names.Index) && cmp.Or(l.role, d.s.role) != spec.Leader:
-		l.present[names.Index], l.result = false, spec.Fails
+		l.present[names.Index] = false
+		if l.role == spec.UnknownRole || !d.showsLogEnd() { // otherwise its log tells
+			l.result = spec.Fails
+		}
 	case l.role == spec.Follower && l.isZero(names.Index) && !d.holds(conventions.IndexesFromZero):
 		l.present[names.Index] = false
 	}
