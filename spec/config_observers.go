@@ -33,9 +33,6 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	if a.Suffrage != 0 {
 		m.changeSuffrage(s, a.Suffrage)
 	}
-	if s.voters.observerSince != 0 && m.showsPromotion(s, a) { // the line of its BecomeVoter may follow
-		s.voters.changeSuffrage(BecomesVoter, m.ref)
-	}
 	keepsShownConfig := !m.lineIsState && s.voters.shownAt != 0
 	switch e := &m.electorate; {
 	case m.hasConvention(conventions.States) && (a.shows(HasConfig) || keepsShownConfig): // its own states show its voters
@@ -49,12 +46,6 @@ func (m *Machine) followVoters(s *server, a *Action) {
 		s.voters.countBy(0, 0)
 	}
 	m.checkObserverAbstains(s, a)
-}
-
-// showsPromotion reports whether the state a has s among its voters, and the last one of s has not.
-func (m *Machine) showsPromotion(s *server, a *Action) bool {
-	was, now := m.Group.ConfigOf(s.votersInUse.config), m.Group.ConfigOf(a.After.Config)
-	return was != nil && now != nil && !was.IsVoter(s.id) && now.IsVoter(s.id)
 }
 
 // checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.

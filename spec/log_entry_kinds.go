@@ -62,7 +62,7 @@ func (m *Machine) checkSkippedCommand(s *server, index uint64, rule *Rule, what 
 		case skipped.index <= beside.ChangeUpTo:
 			b.Doubt("that entry changes the voters; log it as ChangeConfiguration, with the state after that step")
 		case skipped.index <= beside.LoadedUpTo:
-			b.Doubt(`its Snapshot has loaded a leader's; add "lastApplied" to each state`)
+			b.Doubt(`it has loaded a snapshot; add "lastApplied" to each state`)
 		}
 		m.finish(b, what, FieldEntryIndex, FieldApplied)
 	}

@@ -21,7 +21,7 @@ type applies struct {
 	unshown     uint64 // it may have reached this index without such a line
 	unnamed     uint64 // likewise, if the last one has had no index
 	changeUpTo  uint64 // an entry up to here may be a change of the voters that looks like a command
-	loadedUpTo  uint64 // a Snapshot up to here may have been a leader's, although the log has not shown that
+	loadedUpTo  uint64 // it may have loaded a snapshot up to here, although its log has not shown that
 	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
@@ -46,11 +46,10 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		r.noteHiddenChanges()
 	}
 	r.unmarkHiddenChanges()
-	now, seen := &r.a.After, &r.s.applies
-	if r.s.Has == 0 && r.g.followsEvents { // a server that has entries without a request may have got its data from a backup
-		seen.isFromStart = now.LastIndex == 0 || r.eventOf(r.onlyLabel()).Step == names.AppendEntries
+	if r.s.Has == 0 && r.g.followsEvents {
+		r.beginApplies()
 	}
-	switch {
+	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
@@ -94,6 +93,14 @@ func (r *stateReader) committedInLog() uint64 {
 	return max(min(r.g.highestCommit, reach), now.CommitIndex)
 }
 
+// beginApplies takes the first line of a server. A newcomer with entries may have got its data from a backup.
+func (r *stateReader) beginApplies() {
+	r.s.applies.isFromStart = true
+	if first := r.g.ConfigOf(r.g.Voters); first == nil || !first.IsVoter(r.a.Server) {
+		r.s.applies.loadedUpTo = r.a.After.LastIndex
+	}
+}
+
 // followSnapshot takes a follower's line of the action Snapshot, which takes its own or loads a leader's.
 func (r *stateReader) followSnapshot(rec *ingest.Record) {
 	seen, end := &r.s.applies, uint64(spec.Any)
@@ -101,7 +108,7 @@ func (r *stateReader) followSnapshot(rec *ingest.Record) {
 		end = beside.Entries[0].Index
 	}
 	switch {
-	case r.mayLoadSnapshot():
+	case r.mayLoadSnapshot(), r.a.After.LastIndex > r.s.LastIndex: // its own snapshot would bring no entry
 		seen.unshown = max(seen.unshown, min(end, r.committedInLog()))
 	case end <= r.g.highestCommit: // a load may leave the entries in the log
 		seen.loadedUpTo = end
@@ -122,10 +129,6 @@ func (r *stateReader) mayLoadSnapshot() bool {
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
-	if r.role != spec.Leader && e.Index != 0 && r.g.followsEvents {
-		r.raise("request of a follower", rec.Ref, fmt.Sprintf(`%s gives a request an index, although it does not lead; if it appends nothing, leave out "index"`, r.g.NameOf(r.a.Server)))
-		return
-	}
 	if e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
 		return
 	}
@@ -135,7 +138,8 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 			r.g.NameOf(r.a.Server)))
 		return
 	}
-	if r.s.created = *e; r.has(keyLog) {
+	r.s.created = *e
+	if r.has(keyLog) { // that log has the entry already
 		return
 	}
 	switch {

@@ -50,7 +50,7 @@ func (r *stateReader) followRoles(rec *ingest.Record) {
 	}
 	change := suffrages[r.onlyLabel()]
 	r.g.hasObservers = r.g.hasObservers || change != 0
-	if r.namesAction() && (!r.g.hasConfigs || r.g.followsEvents) { // otherwise a learner may vote, as its configuration allows
+	if r.namesAction() && (!r.g.hasConfigs || change == spec.BecomesVoter) { // with a configuration, a learner may vote, and a removed server campaign
 		r.a.Suffrage = change
 	}
 }

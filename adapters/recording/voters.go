@@ -184,11 +184,14 @@ func (r *stateReader) unmarkHiddenChanges() {
 	}
 }
 
-// mayBeChange reports whether an entry may be one of those.
+// mayBeChange reports whether an entry may be one of those. Its term may be unknown.
 func (g *group) mayBeChange(e spec.Entry) bool {
 	known := g.hiddenChanges
 	mayBeForgotten := len(known) == mostHiddenChanges && e.Index < known[0].Index
-	return mayBeForgotten || slices.Contains(known, spec.Entry{Index: e.Index, Term: e.Term})
+	isSame := func(change spec.Entry) bool {
+		return change.Index == e.Index && cmp.Or(e.Term, change.Term) == change.Term
+	}
+	return mayBeForgotten || slices.ContainsFunc(known, isSame)
 }
 
 // precedesVoters reports whether a state has just applied a committed change, and still has the voters from before that.

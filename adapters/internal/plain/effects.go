@@ -144,8 +144,7 @@ func (d *decoder) followOldVote(x *exchange, c *spec.State) {
 // although an earlier line of that action has shown it cleared.
 func (d *decoder) keepsOldVote(c spec.State) bool {
 	s, u := d.s, d.use
-	isWhole := d.isRecorded() || c.Has&wholeState == wholeState
-	if !d.isAction() || !isWhole || !has(&c, spec.HasVote) || c.CurrentTerm <= s.term || cmp.Or(s.vote, s.id) == s.id {
+	if !d.isAction() || !d.isRecorded() || !has(&c, spec.HasVote) || c.CurrentTerm <= s.term || cmp.Or(s.vote, s.id) == s.id {
 		return false
 	}
 	switch {

@@ -18,28 +18,37 @@ type leadersCopy struct {
 	isCut      bool   // it has removed some of those entries, and has not written all of them again
 }
 
-// followCopy takes the entries on a follower's Append in a term.
-func (d *decoder) followCopy(term uint64, entries []spec.Entry) {
+// followCopy takes a follower's Append. entries is nil if the line only counts them, or may repeat a request.
+func (d *decoder) followCopy(entries []spec.Entry) {
 	copied := &d.s.copied
-	if len(entries) == 0 || !d.isAction() {
+	if len(entries) == 0 {
+		if copied.isCut && d.mayWriteUpTo(copied.end) {
+			d.excuseCut()
+		}
 		return
 	}
-	if copied.term != term {
+	if term := d.termOnLine(); copied.term != term {
 		*copied = leadersCopy{term: term, overwrites: entries[0].Index <= d.s.end}
 	}
-	if last := entries[len(entries)-1].Index; last >= copied.end {
+	if last := entries[len(entries)-1].Index; last >= copied.end && d.isAction() {
 		d.excuseCut()
 		copied.end = last
 	}
 }
 
+// mayWriteUpTo reports whether the entries that a line counts reach an index, or it hides where they end.
+func (d *decoder) mayWriteUpTo(index uint64) bool {
+	end, isShown := d.endOfBatch()
+	return !isShown || end >= index
+}
+
 // testConflict doubts a Truncate in a term, from an index on, if that removes entries of its leader.
 func (d *decoder) testConflict(term, from uint64) {
 	copied := &d.s.copied
-	mayHaveNewLeader := d.shared().highestTerm > term // the line may precede the change of its term
 	if copied.isCut {
 		return
 	}
+	mayHaveNewLeader := d.shared().highestTerm > term // the line may precede the change of its term
 	if copied.term != term || copied.overwrites || mayHaveNewLeader {
 		*copied = leadersCopy{term: term}
 	}
@@ -53,11 +62,14 @@ func (d *decoder) testConflict(term, from uint64) {
 		fmt.Sprintf("server %s removed entries from %d on; its log matched that of the leader of term %d up to %d", name, from, term, copied.end))
 }
 
-// refuteCut takes a follower's yes m. If that ends its request below the removed entries, they have not come back.
-func (d *decoder) refuteCut(m spec.Message) {
+// followYes takes a follower's yes m. That brings the removed entries back, or ends its request without them.
+func (d *decoder) followYes(m spec.Message) {
 	copied := d.s.copied
-	wasAcknowledged := d.s.hasFrom(m.Term, copied.end) // otherwise it may have undone a write that failed
-	if copied.isCut && wasAcknowledged && m.Term == copied.term && m.Has&spec.MsgMatch != 0 && m.Match < copied.end {
+	switch {
+	case !copied.isCut, m.Term != copied.term, m.Type != spec.AppendEntriesResponse:
+	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
+		d.excuseCut()
+	case d.s.hasFrom(m.Term, copied.end): // without an earlier yes, it may have undone a write that failed
 		d.refute(d.needlessCut(), fmt.Sprintf("accepts a request that ends at %d", m.Match))
 	}
 }
