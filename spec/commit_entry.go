@@ -115,7 +115,8 @@ func (m *Machine) checkCommitsWithinRequest(s *server, n uint64) {
 // replaced it.
 func (m *Machine) entryAt(s *server, index uint64) (at Tip, known bool) {
 	l, one := s.logs.one()
-	if !one && m.Group.WholeRun && m.showsEveryWrite() && m.missing.impliedMessages { // a refused request leaves open only how much remains
+	isInRequest := s.received.owesAnswer                                // otherwise the lines of its request and its write may follow
+	if !one && isInRequest && m.Group.WholeRun && m.showsEveryWrite() { // an earlier refusal leaves open only how much remains
 		l, one = s.logs.oneButForCuts()
 	}
 	if !one || index == 0 || index > l.End {

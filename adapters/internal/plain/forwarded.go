@@ -30,7 +30,7 @@ func (d *decoder) dropIndexOfRefusal() {
 	case l.event.Step != names.ClientRequest:
 	case l.hasNegative(names.Index) && cmp.Or(l.role, d.s.role) != spec.Leader:
 		l.present[names.Index] = false
-		if l.role == spec.UnknownRole || !d.showsLogEnd() { // otherwise its log tells
+		if !d.showsLogEnd() || d.endOnLine() <= d.s.end { // otherwise the new entry needs a cause
 			l.result = spec.Fails
 		}
 	case l.role == spec.Follower && l.isZero(names.Index) && !d.holds(conventions.IndexesFromZero):

@@ -14,6 +14,7 @@ import (
 // stops reads the end of a process. A program may log it after it has cleared its commit index, or pad it with zeros.
 // A simulation may write only this line for a restart, with the whole state after it.
 func (d *decoder) stops(c spec.State) {
+	d.forgetCopy()
 	if d.isLabelled() && c.Role == spec.Follower && d.s.hasLostState(c) && d.keepsStoredState(c) {
 		d.restart(c)
 		return

@@ -74,7 +74,14 @@ func (d *decoder) followYes(m spec.Message) {
 	}
 }
 
-// forgetCopy takes a snapshot or a restart. The one may replace the log, and the other may have torn its last write.
+// followRefusal takes a follower's no. If it has not acknowledged the removed entries, it has undone a write that failed.
+func (d *decoder) followRefusal() {
+	if copied := &d.s.copied; copied.isCut && !d.s.hasFrom(copied.term, copied.end) {
+		d.forgetCopy()
+	}
+}
+
+// forgetCopy is also for a snapshot, which may replace the log, and for a stop or a restart, which may tear its last write.
 func (d *decoder) forgetCopy() {
 	d.excuseCut()
 	d.s.copied = leadersCopy{}
