@@ -152,6 +152,8 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	hidden.SetBeside(r.a, beside)
 }
 
+const appliesBeyondCommit = "this line applies an entry beyond its commit index"
+
 // showApplied takes an Apply.
 func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	s, now, e, earlier := r.s, &r.a.After, beside.Entries[0], r.s.applies
@@ -163,7 +165,7 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	}
 	beside.ChangeUpTo, beside.LoadedUpTo = s.applies.changeUpTo, s.applies.loadedUpTo
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // its server may set the commit index afterwards
-		r.raise("answer", rec.Ref, "this line applies an entry beyond its commit index")
+		r.raise("answer", rec.Ref, appliesBeyondCommit)
 		return
 	}
 	r.g.appliesEach = r.g.appliesEach || e.HasHash

@@ -69,7 +69,7 @@ func (r *stateReader) doubtContradiction(rec *ingest.Record) {
 	if (r.line.isEvent && !r.g.hasPreVotes || r.hasEntry) && r.events.ContradictsAnswer(rec.Data) {
 		why := "this line says yes to a request, and its state lacks that term, vote or entry; if it is from before the step, write it after"
 		if r.hasEntry {
-			why = "this line applies an entry beyond its commit index"
+			why = appliesBeyondCommit
 		}
 		r.raise("answer", rec.Ref, why)
 	}

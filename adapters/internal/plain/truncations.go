@@ -81,7 +81,7 @@ func (d *decoder) followRefusal() {
 	}
 }
 
-// forgetCopy is also for a snapshot, which may replace the log, and for a stop or a restart, which may tear its last write.
+// forgetCopy drops what is known of the log, and any doubt about it. A snapshot may replace that log, and a stop or a crash may tear its last write.
 func (d *decoder) forgetCopy() {
 	d.excuseCut()
 	d.s.copied = leadersCopy{}
