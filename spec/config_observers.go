@@ -48,13 +48,28 @@ func (m *Machine) followVoters(s *server, a *Action) {
 	m.checkObserverAbstains(s, a)
 }
 
+// showsOwnVoters reports whether the line is a state with a configuration.
+func (m *Machine) showsOwnVoters() bool { return m.lineIsState && m.action.shows(HasConfig) }
+
+// mayTakePartByConfig reports whether such a state lets the observer s take the step a. A later configuration may make it a voter without
+// a BecomeVoter. And one that its own voters leave out may vote, since those of the candidate may have it (thesis §4.1).
+func (m *Machine) mayTakePartByConfig(s *server, a *Action) bool {
+	switch {
+	case !m.showsOwnVoters():
+		return false
+	case m.Group.ConfigOf(a.After.Config).IsVoter(s.id):
+		return s.voters.since.Ref > s.voters.observerSince
+	}
+	return a.grantsVote()
+}
+
 // checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.
 func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 	isVoter := s.voters.observerSince == 0
 	if isVoter || m.missing.anyLine { // a missing line may have made it a voter again
 		return
 	}
-	if !a.grantsVote() && a.Kind != Timeout && a.Kind != BecomeLeader {
+	if !a.grantsVote() && a.Kind != Timeout && a.Kind != BecomeLeader || m.mayTakePartByConfig(s, a) {
 		return
 	}
 	if b := m.breaks(RoleGraph, s, Fails); b != nil {
@@ -68,7 +83,7 @@ func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 // changeSuffrage makes s an observer or a voter. It also updates the voters of the group, if they are one known set.
 func (m *Machine) changeSuffrage(s *server, change Suffrage) {
 	s.voters.changeSuffrage(change, m.ref)
-	if m.lineIsState && m.action.shows(HasConfig) { // the states show the voters
+	if m.showsOwnVoters() {
 		return
 	}
 	m.electorate.changedAt = m.ref

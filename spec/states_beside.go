@@ -87,7 +87,7 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 	m.action, m.by = a, byState
 }
 
-// judgeEntryOfState is for Apply, Acknowledge and Read.
+// judgeEntryOfState is for Apply, Acknowledge, Read and TakeSnapshot.
 func (m *Machine) judgeEntryOfState(s *server, step *Action, beside *hidden.Beside[Message, Entry]) {
 	step.Index, step.Term, step.HashedApart = step.Entries[0].Index, step.Entries[0].Term, !beside.IsAsLogged
 	hidden.SetBeside(step, beside)
@@ -98,6 +98,9 @@ func (m *Machine) judgeEntryOfState(s *server, step *Action, beside *hidden.Besi
 		if s.applied.forget(); beside.LeastApplied > 0 { // the step does not go beyond that index
 			s.applied.between(beside.LeastApplied, beside.LeastApplied, m.by)
 		}
+	}
+	if step.Kind == TakeSnapshot { // only the commit index bounds it
+		s.applied.forget()
 	}
 	m.next(s, step.Kind, &step.After)
 }

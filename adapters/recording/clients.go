@@ -46,7 +46,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		r.noteHiddenChanges()
 	}
 	r.unmarkHiddenChanges()
-	if r.s.Has == 0 && r.g.followsEvents {
+	if r.s.Has == 0 && r.s.awaitsFirstState() {
 		r.beginApplies()
 	}
 	switch now, seen := &r.a.After, &r.s.applies; {
@@ -54,7 +54,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 		*seen = applies{}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
-	case r.hasOnlyLabel("Snapshot") && r.role != spec.Leader:
+	case r.hasOnlyLabel("Snapshot"):
 		r.followSnapshot(rec)
 	case r.mayLoadSnapshot():
 		r.allowUnshownApplies()
@@ -101,18 +101,31 @@ func (r *stateReader) beginApplies() {
 	}
 }
 
-// followSnapshot takes a follower's line of the action Snapshot, which takes its own or loads a leader's.
+// followSnapshot takes a line of the action Snapshot, which takes its own or loads a leader's.
 func (r *stateReader) followSnapshot(rec *ingest.Record) {
 	seen, end := &r.s.applies, uint64(spec.Any)
-	if beside := r.events.ReadBeside(rec, r.a); beside != nil {
+	beside := r.events.ReadBeside(rec, r.a)
+	if beside != nil {
 		end = beside.Entries[0].Index
 	}
+	isOwn := r.role == spec.Leader
+	knowsCommits := r.has(keyCommit) && (isOwn || !r.g.Apart) // the commit of its leader may be in another file
 	switch {
-	case r.mayLoadSnapshot(), r.a.After.LastIndex > r.s.LastIndex: // its own snapshot would bring no entry
+	case beside != nil && knowsCommits && end > max(r.g.highestCommit, seen.last, r.g.bootstrapped): // no server can have taken it
+		hidden.SetBeside(r.a, beside)
+	case isOwn:
+	case r.mayLoadSnapshot() && r.mayHaveSnapshot(end), r.a.After.LastIndex > r.s.LastIndex: // its own snapshot would bring no entry
 		seen.unshown = max(seen.unshown, min(end, r.committedInLog()))
 	case end <= r.g.highestCommit: // a load may leave the entries in the log
 		seen.loadedUpTo = end
 	}
+	r.g.highestSnapshot = max(r.g.highestSnapshot, end)
+}
+
+// mayHaveSnapshot reports whether some server may have taken one up to an index before this line.
+func (r *stateReader) mayHaveSnapshot(end uint64) bool {
+	mayLackLine := end == spec.Any || r.g.Apart || r.g.Conventions.Holds(conventions.Compaction) // an event has had one
+	return mayLackLine || end <= r.g.highestSnapshot
 }
 
 // mayLoadSnapshot reports whether the step of a line may load one without showing the index.
@@ -129,6 +142,10 @@ func (r *stateReader) mayLoadSnapshot() bool {
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
+	if r.role == spec.Follower && r.s.Role == spec.Follower && now.LastIndex == r.s.LastIndex { // it has created nothing
+		r.doubtForwarded(rec, *e)
+		return
+	}
 	if e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
 		return
 	}
@@ -150,6 +167,14 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	}
 	r.g.created.Note(*e, r.events.CommandBeside(rec, r.a, 0))
 	hidden.SetBeside(r.a, beside)
+}
+
+// doubtForwarded takes the entry of such a follower, which may quote its leader. The reader of events would accuse any other.
+func (r *stateReader) doubtForwarded(rec *ingest.Record, e spec.Entry) {
+	hasCreated := func(s *server) bool { return plain.MayHaveCreated(s.created, e) }
+	if r.g.followsEvents && !r.g.Apart && e.Index > 0 && !slices.ContainsFunc(r.g.servers, hasCreated) {
+		r.raise("request of a follower", rec.Ref, r.g.NameOf(r.a.Server)+` gives a ClientRequest an index that no leader has given it; if it refuses that request, leave out "index"`)
+	}
 }
 
 const appliesBeyondCommit = "this line applies an entry beyond its commit index"

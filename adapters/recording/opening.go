@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
@@ -144,9 +145,16 @@ func (r *reader) noteState(l *line, rec *ingest.Record) {
 	if o := &r.opening; o.isOpen {
 		o.lines = append(o.lines, keptLine{bytes.Clone(rec.Data), rec.Ref})
 	}
-	if r.group != nil && (l.isAction || l.wrapper == "after" && r.group.hasMessages) {
+	if r.group != nil && (l.isAction || l.wrapper == "after" && (r.group.hasMessages || r.namesOwnStep(l))) {
 		conventions.NoteActionName(&r.group.Recording)
 	}
+}
+
+// namesOwnStep reports whether a whole run labels a state as the manual names a step. With its state under "after", that line is an event,
+// and only its disk has kept it from their reader.
+func (r *reader) namesOwnStep(l *line) bool {
+	e := r.eventOf(l.onlyLabel())
+	return r.group.WholeRun && l.keys&ofDisk != 0 && e.Certainty == names.Stated && e.Step > names.Observe
 }
 
 // noteEvent notes the shape of a line that can only be an event. If that comes after some states, they were events with their states too.

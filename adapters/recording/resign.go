@@ -50,7 +50,8 @@ func (r *stateReader) followRoles(rec *ingest.Record) {
 	}
 	change := suffrages[r.onlyLabel()]
 	r.g.hasObservers = r.g.hasObservers || change != 0
-	if r.namesAction() && (!r.g.hasConfigs || change == spec.BecomesVoter) { // with a configuration, a learner may vote, and a removed server campaign
+	hidesOwnVoters := r.g.hasConfigs && r.a.After.Config == 0 // the machine would change those of the whole group
+	if r.namesAction() && (!hidesOwnVoters || change == spec.BecomesVoter) {
 		r.a.Suffrage = change
 	}
 }

@@ -69,7 +69,8 @@ func (r *reader) askAboutRestart(object gjson.Result) bool {
 func (r *stateReader) repeatsLoadedState() bool {
 	isInTurn := r.a.Seq == 0 || r.a.Flags == spec.SparseSeq
 	isUnchanged := r.s.loaded != 0 && r.s.loaded == r.hashOfVariables() && len(r.a.Entries) == 0 && r.a.After == r.s.State
-	return isUnchanged && isInTurn && !r.restarts
+	hasOwnStep := r.hasEntry && r.namesAction() // an Apply changes no variable
+	return isUnchanged && isInTurn && !r.restarts && !hasOwnStep
 }
 
 func (r *stateReader) hashOfVariables() uint64 { return r.hashOfValues() + r.a.Hash }

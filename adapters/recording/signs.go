@@ -101,7 +101,7 @@ func (s signs) has(all signs) bool { return s&all == all }
 
 // areNative reports whether no further line can make events of these.
 func (s signs) areNative() bool {
-	return s&(ofNativeValue|ofEventKey) == ofNativeValue || s.has(ofNativeMessage) && s&(ofNativeValue|ofProfile|ofSharedValue) != 0
+	return s&(ofNativeValue|ofEventKey|ofHiddenRequest) == ofNativeValue || s.has(ofNativeMessage) && s&(ofNativeValue|ofProfile|ofSharedValue) != 0
 }
 
 func (s signs) areEvents() bool {

@@ -10,7 +10,7 @@ import (
 )
 
 // Only a leader takes the step ClientRequest. But many programs log each request under that name, also one that they refuse or
-// forward. If the line has no index, only its log tells which it is.
+// forward. Only its log tells which it is.
 
 // passesRequestOn reports whether a ClientRequest with the state c has reached a server that does not lead, and may have left its log as it was.
 func (d *decoder) passesRequestOn(c spec.State) bool {
@@ -22,6 +22,21 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	followsEarlyHandler := (d.c.earlyHandler != "" || d.c.logsEarly) && s.followed == s.term // whose write this line is the first to show
 	mayBeMereLabel := d.isOfRecording() && (d.l.hasWholeState() || !d.c.WholeRun)
 	return hasNoNewEntry || followsEarlyHandler || mayBeMereLabel && d.mayHaveReceived(c)
+}
+
+// quotesLeader reports whether the entry e of a follower's ClientRequest may be the one that its leader has made of that request. The log in
+// its state c must not have changed, nor be from before the step.
+func (d *decoder) quotesLeader(c spec.State, e spec.Entry) bool {
+	leader := d.leaderOf(c.CurrentTerm)
+	isPlaced := leader != nil && leader != d.s && MayHaveCreated(leader.created, e)
+	mayPrecedeAppend := d.c.requestsPrecede || d.c.logsEarly || d.use.showsBefore&spec.HasLastIndex != 0
+	return isPlaced && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
+}
+
+// MayHaveCreated reports whether a leader may have made the entry e of a request, given the last one that it has made.
+func MayHaveCreated(last, e spec.Entry) bool {
+	isOtherCommand := e.HasHash && last.HasHash && e.Hash != last.Hash
+	return e.Index < last.Index || e.Index == last.Index && !isOtherCommand
 }
 
 // dropIndexOfRefusal reads the index -1 of a ClientRequest, or 0 on a follower. A function that refuses a request often returns those.

@@ -16,6 +16,8 @@ type leadersCopy struct {
 	end        uint64 // the highest index that it has appended
 	overwrites bool   // its first Append began within its old log, so the line of that truncation may follow
 	isCut      bool   // it has removed some of those entries, and has not written all of them again
+
+	nextRewritten uint64 // the entry that it must write next; 0 if it owes none. See rewrites.go
 }
 
 // followCopy takes a follower's Append. entries is nil if the line only counts them, or may repeat a request.
@@ -65,6 +67,9 @@ func (d *decoder) testConflict(term, from uint64) {
 // followYes takes a follower's yes m. That brings the removed entries back, or ends its request without them.
 func (d *decoder) followYes(m spec.Message) {
 	copied := d.s.copied
+	if m.Type == spec.AppendEntriesResponse && m.Match < copied.end {
+		d.endRewrite("answers its leader first")
+	}
 	switch {
 	case !copied.isCut, m.Term != copied.term, m.Type != spec.AppendEntriesResponse:
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
