@@ -21,6 +21,7 @@ func TestRaftClient(t *testing.T) {
 	for _, c := range []struct{ script, setting, says string }{
 		{"missed-voters", "CLEAN_AT_ONCE=false", "violation M09 .*n0 won term 3 with the voters of entry 0.*violation H09 .*stale read"},
 		{"no-last-epoch", "CLEAN_AT_ONCE=true", "alarm A07 .*n0 ended by itself.*Log doesn't have a last fetch epoch"},
+		{"late-acknowledgement", "CLEAN_AT_ONCE=false", "alarm A07 .*n0 ended by itself.*Unexpected acknowledgement from non-voter 2"},
 	} {
 		t.Run(c.script, func(t *testing.T) {
 			cmd := exec.Command(example+"/hunt.sh", "--replay", example+"/testdata/"+c.script+".json", "--keep", t.TempDir())
