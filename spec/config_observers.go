@@ -52,15 +52,22 @@ func (m *Machine) followVoters(s *server, a *Action) {
 func (m *Machine) showsOwnVoters() bool { return m.lineIsState && m.action.shows(HasConfig) }
 
 // mayTakePartByConfig reports whether such a state lets the observer s take the step a. A later configuration may make it a voter without
-// a BecomeVoter. And one that its own voters leave out may vote, since those of the candidate may have it (thesis §4.1).
+// a BecomeVoter, and a joint one still needs it. One that its own voters leave out may vote, since those of the candidate may have it (thesis §4.1).
 func (m *Machine) mayTakePartByConfig(s *server, a *Action) bool {
-	switch {
-	case !m.showsOwnVoters():
+	if !m.showsOwnVoters() {
 		return false
-	case m.Group.ConfigOf(a.After.Config).IsVoter(s.id):
-		return s.voters.since.Ref > s.voters.observerSince
+	}
+	if own := m.Group.ConfigOf(a.After.Config); own.IsVoter(s.id) {
+		return s.voters.since.Ref > s.voters.observerSince || len(own.Quorums) > 1
 	}
 	return a.grantsVote()
+}
+
+// mayAwaitRemoval reports whether the state c has lost s as a voter, by an entry that it need not know to be committed.
+func (m *Machine) mayAwaitRemoval(s *server, c *State) bool {
+	isVoterIn := func(id ConfigID) bool { return id != 0 && m.Group.ConfigOf(id).IsVoter(s.id) }
+	wasVoter := isVoterIn(cmp.Or(s.voters.previous, m.Group.Voters))
+	return m.showsOwnVoters() && wasVoter && !isVoterIn(c.Config) && c.CommitIndex < s.voters.observerEnd
 }
 
 // checkObserverAbstains checks that s neither votes nor campaigns while it is an observer.
@@ -76,13 +83,16 @@ func (m *Machine) checkObserverAbstains(s *server, a *Action) {
 		b.Message = sprintf("server %s takes part in an election; it is an observer, and only voters campaign and vote", m.Name(s.id))
 		m.Because(b, s.voters.observerSince, s.id, "becomes an observer")
 		b.Allowed = "BecomeVoter first"
+		if m.mayAwaitRemoval(s, &a.After) {
+			b.Doubt("a server may campaign until its removal is committed (thesis §4.2.2); if yours does, log BecomeObserver only then")
+		}
 		m.finish(b, "takes part in an election", FieldAction, FieldMessageResult)
 	}
 }
 
 // changeSuffrage makes s an observer or a voter. It also updates the voters of the group, if they are one known set.
 func (m *Machine) changeSuffrage(s *server, change Suffrage) {
-	s.voters.changeSuffrage(change, m.ref)
+	s.voters.changeSuffrage(change, m.ref, m.action.After.LastIndex)
 	if m.showsOwnVoters() {
 		return
 	}

@@ -19,6 +19,7 @@ type voters struct {
 	base          founding    // its configuration before the known entries; see config_from_log.go
 	unexplained   Mark        // the line that showed configs[onLine] while its log was uncertain; see [Machine.claimDeferredConfig]
 	observerSince Ref         // the line that made it an observer; 0 for a voter
+	observerEnd   uint64      // where its log ends on that line
 }
 
 // The indexes of voters.configs. The two differ only while a line that changes the configuration is replayed.
@@ -88,8 +89,8 @@ func (v *voters) waitForLog(by Mark) { v.unexplained = by }
 func (v *voters) stopWaiting()       { v.unexplained = Mark{} }
 
 // changeSuffrage makes the server an observer or a voter.
-func (v *voters) changeSuffrage(change Suffrage, at Ref) {
-	v.observerSince = 0
+func (v *voters) changeSuffrage(change Suffrage, at Ref, logEnd uint64) {
+	v.observerSince, v.observerEnd = 0, logEnd
 	if change == BecomesObserver {
 		v.observerSince = at
 	}

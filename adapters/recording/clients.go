@@ -49,6 +49,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	if r.s.Has == 0 && r.s.awaitsFirstState() {
 		r.beginApplies()
 	}
+	r.noteOtherSnapshot()
 	switch now, seen := &r.a.After, &r.s.applies; {
 	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
@@ -122,6 +123,14 @@ func (r *stateReader) followSnapshot(rec *ingest.Record) {
 	r.g.highestSnapshot = max(r.g.highestSnapshot, end)
 }
 
+// noteOtherSnapshot takes a line that has another name for taking or sending one. It may cover all that is committed.
+func (r *stateReader) noteOtherSnapshot() {
+	label := r.onlyLabel()
+	if step := r.eventOf(label).Step; label != "Snapshot" && (step == names.Snapshot || step == names.InstallSnapshot) {
+		r.g.highestSnapshot = max(r.g.highestSnapshot, r.g.highestCommit)
+	}
+}
+
 // mayHaveSnapshot reports whether some server may have taken one up to an index before this line.
 func (r *stateReader) mayHaveSnapshot(end uint64) bool {
 	mayLackLine := end == spec.Any || r.g.Apart || r.g.Conventions.Holds(conventions.Compaction) // an event has had one
@@ -172,7 +181,10 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 // doubtForwarded takes the entry of such a follower, which may quote its leader. The reader of events would accuse any other.
 func (r *stateReader) doubtForwarded(rec *ingest.Record, e spec.Entry) {
 	hasCreated := func(s *server) bool { return plain.MayHaveCreated(s.created, e) }
-	if r.g.followsEvents && !r.g.Apart && e.Index > 0 && !slices.ContainsFunc(r.g.servers, hasCreated) {
+	isUnplaced := r.g.followsEvents && !r.g.Apart && e.Index > 0 && !slices.ContainsFunc(r.g.servers, hasCreated)
+	created := r.g.created.At(e.Index).Hash()
+	mayOverwrite := e.Index <= r.a.After.LastIndex && hasCommand(e) && cmp.Or(created, e.Hash) != e.Hash && !r.has(keyLog) // that log would show it
+	if isUnplaced || mayOverwrite {
 		r.raise("request of a follower", rec.Ref, r.g.NameOf(r.a.Server)+` gives a ClientRequest an index that no leader has given it; if it refuses that request, leave out "index"`)
 	}
 }

@@ -29,8 +29,9 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 func (d *decoder) quotesLeader(c spec.State, e spec.Entry) bool {
 	leader := d.leaderOf(c.CurrentTerm)
 	isPlaced := leader != nil && leader != d.s && MayHaveCreated(leader.created, e)
+	mayOverwrite := isPlaced && e.Index <= d.s.end && e.Index < leader.created.Index // that command is not remembered
 	mayPrecedeAppend := d.c.requestsPrecede || d.c.logsEarly || d.use.showsBefore&spec.HasLastIndex != 0
-	return isPlaced && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
+	return isPlaced && !mayOverwrite && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
 }
 
 // MayHaveCreated reports whether a leader may have made the entry e of a request, given the last one that it has made.

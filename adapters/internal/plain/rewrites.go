@@ -9,7 +9,7 @@ import (
 )
 
 // An Append that hides the end of its log ends that log. But many followers write each entry of a request that is sent again, each on a line
-// of its own. So the Append of an earlier entry removes nothing if the later ones follow at once.
+// of its own. So the Append of an earlier entry removes nothing if the later ones follow before its answer, its next election and any other write.
 
 // rewritesEntry reports whether a follower's Append has one entry, and the same leader has brought it later ones.
 func (d *decoder) rewritesEntry(entries []spec.Entry) bool {

@@ -311,6 +311,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 		d.settleElection()
 	case spec.Candidate:
 		s.inPreVote, s.owesResign, s.firstStood = false, false, cmp.Or(s.firstStood, s.term)
+		d.endRewrite("campaigns")
 		d.settleElection()
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
 		if !d.showsOwnValues() { // some programs log a pre-vote in the same words

@@ -14,6 +14,7 @@ import (
 type leadersCopy struct {
 	term       uint64
 	end        uint64 // the highest index that it has appended
+	counted    uint64 // likewise on the lines that only count their entries; those are added once it has acknowledged them
 	overwrites bool   // its first Append began within its old log, so the line of that truncation may follow
 	isCut      bool   // it has removed some of those entries, and has not written all of them again
 
@@ -27,6 +28,7 @@ func (d *decoder) followCopy(entries []spec.Entry) {
 		if copied.isCut && d.mayWriteUpTo(copied.end) {
 			d.excuseCut()
 		}
+		d.countCopy()
 		return
 	}
 	if term := d.termOnLine(); copied.term != term {
@@ -36,6 +38,19 @@ func (d *decoder) followCopy(entries []spec.Entry) {
 		d.excuseCut()
 		copied.end = last
 	}
+}
+
+// countCopy takes an Append that only counts its entries.
+func (d *decoder) countCopy() {
+	copied := &d.s.copied
+	if !d.isAction() {
+		return
+	}
+	if term := d.termOnLine(); copied.term != term {
+		*copied = leadersCopy{term: term, overwrites: true} // no line need have shown the end of its old log
+	}
+	end, _ := d.endOfBatch()
+	copied.counted = max(copied.counted, end)
 }
 
 // mayWriteUpTo reports whether the entries that a line counts reach an index, or it hides where they end.
@@ -50,8 +65,7 @@ func (d *decoder) testConflict(term, from uint64) {
 	if copied.isCut {
 		return
 	}
-	mayHaveNewLeader := d.shared().highestTerm > term // the line may precede the change of its term
-	if copied.term != term || copied.overwrites || mayHaveNewLeader {
+	if copied.term != term || copied.overwrites {
 		*copied = leadersCopy{term: term}
 	}
 	if from > copied.end {
@@ -59,19 +73,25 @@ func (d *decoder) testConflict(term, from uint64) {
 	}
 	copied.isCut = true
 	name := d.c.NameOf(d.s.id)
-	d.raise(d.needlessCut(), fmt.Sprintf("%s removes entry %d, which matches the log of its leader, and does not write it again", name, copied.end))
+	if d.shared().highestTerm <= term { // otherwise the line may precede the change of its term, and only an answer rules that out
+		d.raise(d.needlessCut(), fmt.Sprintf("%s removes entry %d, which matches the log of its leader, and does not write it again", name, copied.end))
+	}
 	d.addExcuse(d.needlessCut(), conventions.NeedlessCut,
 		fmt.Sprintf("server %s removed entries from %d on; its log matched that of the leader of term %d up to %d", name, from, term, copied.end))
 }
 
 // followYes takes a follower's yes m. That brings the removed entries back, or ends its request without them.
 func (d *decoder) followYes(m spec.Message) {
-	copied := d.s.copied
-	if m.Type == spec.AppendEntriesResponse && m.Match < copied.end {
+	copied := &d.s.copied
+	if m.Type != spec.AppendEntriesResponse || m.Term != copied.term {
+		return
+	}
+	if m.Match < copied.end { // a yes without an index ends its request too
 		d.endRewrite("answers its leader first")
 	}
 	switch {
-	case !copied.isCut, m.Term != copied.term, m.Type != spec.AppendEntriesResponse:
+	case !copied.isCut: // the line of any truncation for those entries is overdue
+		copied.end, copied.overwrites = max(copied.end, min(m.Match, copied.counted)), false
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
 		d.excuseCut()
 	case d.s.hasFrom(m.Term, copied.end): // without an earlier yes, it may have undone a write that failed
