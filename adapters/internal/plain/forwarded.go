@@ -28,13 +28,21 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 // its state c must not have changed, nor be from before the step.
 func (d *decoder) quotesLeader(c spec.State, e spec.Entry) bool {
 	leader := d.leaderOf(c.CurrentTerm)
-	isPlaced := leader != nil && leader != d.s && MayHaveCreated(leader.created, e)
-	mayOverwrite := isPlaced && e.Index <= d.s.end && e.Index < leader.created.Index // that command is not remembered
+	if leader == nil || leader == d.s {
+		return false
+	}
+	created := *leader.createdNear(e.Index)
+	mayOverwrite := e.Index <= d.s.end && e.Index < created.Index // that command is not remembered
 	mayPrecedeAppend := d.c.requestsPrecede || d.c.logsEarly || d.use.showsBefore&spec.HasLastIndex != 0
-	return isPlaced && !mayOverwrite && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
+	return MayHaveCreated(created, e) && !mayOverwrite && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
 }
 
-// MayHaveCreated reports whether a leader may have made the entry e of a request, given the last one that it has made.
+// createdNear returns the place of the entry that s has created at an index. A later one may have taken it.
+func (s *server) createdNear(index uint64) *spec.Entry {
+	return &s.created[index%uint64(len(s.created))]
+}
+
+// MayHaveCreated reports whether a leader may have made the entry e of a request, given that one or a later one that it has made.
 func MayHaveCreated(last, e spec.Entry) bool {
 	isOtherCommand := e.HasHash && last.HasHash && e.Hash != last.Hash
 	return e.Index < last.Index || e.Index == last.Index && !isOtherCommand

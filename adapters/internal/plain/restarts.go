@@ -176,6 +176,7 @@ func (d *decoder) restart(c spec.State) {
 	if d.isAction() && s.hasLeft(&c) && c.LastTerm > max(c.CurrentTerm, 1) { // the machine lets it lose a term on which nobody has acted yet
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
+	d.restartRewrite(c)
 	d.step(spec.Restart, c)
 	d.forgetCopy()
 	s.restart(d.guesses)

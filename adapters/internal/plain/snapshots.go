@@ -17,6 +17,11 @@ func (d *decoder) compacts() {
 	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
 	d.forgetCopy()
 	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
+	reach := d.shared().committed
+	if d.isAction() && d.l.has(names.Index) {
+		reach = d.position(names.Index)
+	}
+	d.s.snapshotReach = max(d.s.snapshotReach, reach)
 	d.learn(conventions.Compaction, true)
 	d.learn(conventions.AppliesEveryEntry, false)
 }
@@ -115,6 +120,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 func (d *decoder) addLoad(c spec.State, index uint64) {
 	l, s := d.l, d.s
 	s.loadable.add(index)
+	s.held = heldEntries{} // some programs discard the whole log
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex, s.lastApply = c.Has|spec.HasApplied, index, index
 	}
@@ -150,7 +156,7 @@ func (d *decoder) passesSnapshot() {
 	l := d.l
 	d.compacts()
 	d.allowLoading()
-	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
+	d.s.writes.snapshotIn, d.s.held = max(d.s.term, d.messageTerm()), heldEntries{}
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
 	if l.event.Receives && !l.event.Response || installs {

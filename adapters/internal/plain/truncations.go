@@ -17,8 +17,6 @@ type leadersCopy struct {
 	counted    uint64 // likewise on the lines that only count their entries; those are added once it has acknowledged them
 	overwrites bool   // its first Append began within its old log, so the line of that truncation may follow
 	isCut      bool   // it has removed some of those entries, and has not written all of them again
-
-	nextRewritten uint64 // the entry that it must write next; 0 if it owes none. See rewrites.go
 }
 
 // followCopy takes a follower's Append. entries is nil if the line only counts them, or may repeat a request.
@@ -83,13 +81,11 @@ func (d *decoder) testConflict(term, from uint64) {
 // followYes takes a follower's yes m. That brings the removed entries back, or ends its request without them.
 func (d *decoder) followYes(m spec.Message) {
 	copied := &d.s.copied
-	if m.Type != spec.AppendEntriesResponse || m.Term != copied.term {
-		return
-	}
-	if m.Match < copied.end { // a yes without an index ends its request too
+	if m.Type == spec.AppendEntriesResponse && m.Match < d.s.end { // a yes without an index ends its request too
 		d.endRewrite("answers its leader first")
 	}
 	switch {
+	case m.Type != spec.AppendEntriesResponse, m.Term != copied.term:
 	case !copied.isCut: // the line of any truncation for those entries is overdue
 		copied.end, copied.overwrites = max(copied.end, min(m.Match, copied.counted)), false
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
