@@ -89,11 +89,7 @@ func (c claims) lacking(findings []*report.Finding) (*report.Finding, *majority)
 
 // count takes each step of the trace.
 func (m *majority) count(a *spec.Action, g *spec.Group) {
-	voters := g.Voters
-	if a.Server == m.leader && !m.isReached { // nobody declares those that the states show
-		voters = cmp.Or(voters, a.After.Config)
-	}
-	if c := g.ConfigOf(voters); c != nil && len(c.Quorums) > 0 {
+	if c := g.ConfigOf(g.Voters); c != nil && len(c.Quorums) > 0 {
 		m.voters = c.Quorums[0].Len()
 	}
 	m.isReached = m.isReached || a.Ref == m.at

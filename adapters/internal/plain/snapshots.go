@@ -11,15 +11,15 @@ import (
 
 // This file reads the lines about a snapshot, which is either the server's own or a leader's.
 
-// compacts notes a snapshot. From then on, a length is no index, and a state machine may skip entries.
-func (d *decoder) compacts() {
+// compacts notes a snapshot, whose index the line may have under a key. From then on, a length is no index, and a state machine may skip entries.
+func (d *decoder) compacts(index names.Key) {
 	d.hidesRequests()
 	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
 	d.forgetCopy()
 	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
 	reach := d.shared().committed
-	if d.isAction() && d.l.has(names.Index) {
-		reach = d.position(names.Index)
+	if d.c.WholeRun && index != names.NoKey {
+		reach = d.position(index)
 	}
 	d.s.snapshotReach = max(d.s.snapshotReach, reach)
 	d.learn(conventions.Compaction, true)
@@ -52,7 +52,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 		d.observe(c)
 		return
 	}
-	d.compacts()
+	d.compacts(index)
 	c = d.localState() // without the length of its log
 	if d.loadsSnapshot(c, index) {
 		return
@@ -154,7 +154,7 @@ func (d *decoder) testEarlierSnapshots(index uint64) {
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
 func (d *decoder) passesSnapshot() {
 	l := d.l
-	d.compacts()
+	d.compacts(l.first(names.Index)) // a snapshotIndex may be that of the former one
 	d.allowLoading()
 	d.s.writes.snapshotIn, d.s.held = max(d.s.term, d.messageTerm()), heldEntries{}
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
