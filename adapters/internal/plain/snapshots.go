@@ -11,16 +11,12 @@ import (
 
 // This file reads the lines about a snapshot, which is either the server's own or a leader's.
 
-// compacts notes a snapshot, whose index the line may have under a key. From then on, a length is no index, and a state machine may skip entries.
-func (d *decoder) compacts(index names.Key) {
+// compacts notes a snapshot that ends at an index or before it. From then on, a length is no index, and a state machine may skip entries.
+func (d *decoder) compacts(reach uint64) {
 	d.hidesRequests()
 	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
 	d.forgetCopy()
 	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
-	reach := d.shared().committed
-	if d.c.WholeRun && index != names.NoKey {
-		reach = d.position(index)
-	}
 	d.s.snapshotReach = max(d.s.snapshotReach, reach)
 	d.learn(conventions.Compaction, true)
 	d.learn(conventions.AppliesEveryEntry, false)
@@ -43,6 +39,19 @@ func (d *decoder) keysOfSnapshot() (index, term names.Key) {
 	return l.first(names.SnapshotIndex, names.Index), l.first(names.SnapshotTerm, names.EntryTerm)
 }
 
+// reachOfSnapshot returns the highest index that such a snapshot can have. If the line has two, the lower one is that of a chunk, or of the former snapshot.
+func (d *decoder) reachOfSnapshot() (reach uint64) {
+	if !d.c.WholeRun || !d.l.hasAny(names.Index, names.SnapshotIndex) {
+		return d.shared().committed
+	}
+	for _, k := range [...]names.Key{names.Index, names.SnapshotIndex} {
+		if d.l.has(k) {
+			reach = max(reach, d.position(k))
+		}
+	}
+	return reach
+}
+
 // takesSnapshot reads a server's own snapshot, which must end with a committed entry.
 func (d *decoder) takesSnapshot(c spec.State) {
 	l := d.l
@@ -52,7 +61,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 		d.observe(c)
 		return
 	}
-	d.compacts(index)
+	d.compacts(d.reachOfSnapshot())
 	c = d.localState() // without the length of its log
 	if d.loadsSnapshot(c, index) {
 		return
@@ -154,7 +163,11 @@ func (d *decoder) testEarlierSnapshots(index uint64) {
 // passesSnapshot reads a line about a leader's snapshot. The receiver may discard it, so only the state beside it counts.
 func (d *decoder) passesSnapshot() {
 	l := d.l
-	d.compacts(l.first(names.Index)) // a snapshotIndex may be that of the former one
+	reach := d.shared().committed
+	if l.has(names.Index) { // a snapshotIndex alone may be that of the former snapshot
+		reach = d.reachOfSnapshot()
+	}
+	d.compacts(reach)
 	d.allowLoading()
 	d.s.writes.snapshotIn, d.s.held = max(d.s.term, d.messageTerm()), heldEntries{}
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
