@@ -51,8 +51,10 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	}
 	r.noteOtherSnapshot()
 	switch now, seen := &r.a.After, &r.s.applies; {
-	case r.a.Kind == spec.Restart, !r.namesAction(): // a mere label may be that of an Apply
+	case !r.namesAction(): // a mere label may be that of an Apply
 		*seen = applies{}
+	case r.a.Kind == spec.Restart: // its state machine may be on disk, unless it starts for the first time and is empty
+		*seen = applies{isFromStart: r.s.Has == 0 && now.LastIndex == 0}
 	case r.hasOnlyLabel("Apply") && !r.hasEntry:
 		seen.unnamed = now.CommitIndex
 	case r.hasOnlyLabel("Snapshot"):
@@ -88,7 +90,7 @@ func (r *stateReader) allowUnshownApplies() {
 func (r *stateReader) committedInLog() uint64 {
 	now := &r.a.After
 	reach := now.LastIndex
-	if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot { // its state may precede that step
+	if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot && now.CommitIndex <= r.s.CommitIndex { // its state may precede that step
 		reach = spec.Any
 	}
 	return max(min(r.g.highestCommit, reach), now.CommitIndex)
@@ -123,11 +125,15 @@ func (r *stateReader) followSnapshot(rec *ingest.Record) {
 	r.g.highestSnapshot = max(r.g.highestSnapshot, end)
 }
 
-// noteOtherSnapshot takes a line that has another name for taking or sending one. It may cover all that is committed.
+// noteOtherSnapshot takes a line that has another name for taking, sending or loading one. It may cover all that is committed.
 func (r *stateReader) noteOtherSnapshot() {
 	label := r.onlyLabel()
-	if step := r.eventOf(label).Step; label != "Snapshot" && (step == names.Snapshot || step == names.InstallSnapshot) {
+	step := r.eventOf(label).Step
+	if label != "Snapshot" && (step == names.Snapshot || step == names.InstallSnapshot) {
 		r.g.highestSnapshot = max(r.g.highestSnapshot, r.g.highestCommit)
+	}
+	if commit := r.a.After.CommitIndex; step == names.InstallSnapshot && r.role != spec.Leader && commit > r.s.CommitIndex {
+		r.s.applies.unshown = max(r.s.applies.unshown, commit) // it has loaded that much, even if its log lists those entries
 	}
 }
 
@@ -140,7 +146,8 @@ func (r *stateReader) mayHaveSnapshot(end uint64) bool {
 // mayLoadSnapshot reports whether the step of a line may load one without showing the index.
 func (r *stateReader) mayLoadSnapshot() bool {
 	e := r.eventOf(r.onlyLabel())
-	mayFillLog := e.Step == names.InstallSnapshot && r.s.applies.last == 0 // some programs send a new server all entries with it
+	isFirstWrite := r.s.LastIndex == 0 && r.a.After.LastIndex > 0 && e.Certainty != names.Stated // as by a Restore
+	mayFillLog := (e.Step == names.InstallSnapshot || isFirstWrite) && r.s.applies.last == 0     // some programs send a new server all entries with it
 	showsSnapshots := r.has(keySnapshotIndex) || r.has(keyLog) && !r.g.hasTails && !mayFillLog
 	if showsSnapshots || r.role == spec.Leader {
 		return false
@@ -185,7 +192,7 @@ func (r *stateReader) doubtForwarded(rec *ingest.Record, e spec.Entry) {
 	created := r.g.created.At(e.Index).Hash()
 	mayOverwrite := e.Index <= r.a.After.LastIndex && hasCommand(e) && cmp.Or(created, e.Hash) != e.Hash && !r.has(keyLog) // that log would show it
 	if isUnplaced || mayOverwrite {
-		r.raise("request of a follower", rec.Ref, r.g.NameOf(r.a.Server)+` gives a ClientRequest an index that no leader has given it; if it refuses that request, leave out "index"`)
+		conventions.Raise(&r.g.Recording, plain.UnplacedRequest(r.g.NameOf(r.a.Server), rec.Ref))
 	}
 }
 

@@ -32,7 +32,7 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 
 // namesAction reports whether the label of a state, if it has the name of an action, is more than a program's own word.
 func (r *stateReader) namesAction() bool {
-	return r.isAction || r.g.hasMessages || r.g.wereEvents || r.line.wrapper == "after" && conventions.NamesActions(&r.g.Recording)
+	return r.isAction || r.g.hasMessages || r.g.wereEvents || r.hasLooseStates && conventions.NamesActions(&r.g.Recording)
 }
 
 // eventOf is [names.EventOf], which is slow, with a cache.

@@ -140,7 +140,7 @@ func (l *line) isOnlyOfCalls(text []byte) bool {
 
 func namesStep(label string) bool { return names.EventOf(label).Step.Topic() != names.NoTopic }
 
-// ofBothReaders are the keys of a recording that the events of a whole run may have too; see voters.go.
+// ofBothReaders are the keys of a recording that the events of a whole run may have too; see handover.go.
 const ofBothReaders = 1<<keyConfig | 1<<keyStateHash
 
 // hasKeysOfRecording reports whether a state has a value that the reader of events would drop. Some of those keys are common in events
@@ -167,6 +167,6 @@ func isFlatEvent(text []byte) bool {
 // isOnlyEvent reports whether a line has the name of an action, and cannot go to the reader of states.
 func (r *reader) isOnlyEvent(rec *ingest.Record) bool {
 	namesAction, hasState := r.events.NamesAction(rec)
-	staysEvent := r.areEvents[ofState] && !bytes.Contains(rec.Data, []byte(`"config"`)) // see voters.go
+	staysEvent := r.areEvents[ofState] && !bytes.Contains(rec.Data, []byte(`"config"`)) // see handover.go
 	return namesAction && (staysEvent || !r.seen[ofState] && !hasState)
 }

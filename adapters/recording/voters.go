@@ -3,102 +3,11 @@ package recording
 import (
 	"cmp"
 	"slices"
-	"strings"
 
-	"github.com/tidwall/gjson"
-
-	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
-	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/conventions"
-	"github.com/tracecheck/tracecheck/internal/hidden"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
-// another one, the states go to the reader that can follow a change.
-
-// followVoters gives the states to their own reader, for good, if one has other voters or begins a change, or if the check asks for that.
-func (r *reader) followVoters(l *line) {
-	isAskedFor := l.shape == ofState && hidden.AreStatesOnly(r.in.Groups)
-	if !l.has(keyConfig) && !isAskedFor || r.keepsStates || !r.hasHeader() {
-		return
-	}
-	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
-	beginsChange := l.hasOnlyLabel("ChangeConfiguration") || hasConfigEntry(l.text(keyLog))
-	if !isAskedFor && !beginsChange && !r.hasOtherVoters(g, l.text(keyConfig)) {
-		return
-	}
-	g.wereEvents = r.areEvents[ofState] && !isAskedFor
-	r.keepStates()
-}
-
-// parse finds the keys of a line. It takes the whole state under "after" of an event for a state, once its voters change, or an earlier one has been a state.
-func (r *reader) parse(rec *ingest.Record) *jsonline.Object[line] {
-	mayBeNestedEvent := r.isWholeRun() && (r.hasNestedEvents || r.hasOnlyEvents(rec.Data))
-	hasStatesAfter := r.wrapper == "after" || r.heads != nil && r.heads.StatesAreAfter
-	if r.keepsStates && hasStatesAfter || mayBeNestedEvent && r.changesNestedVoters(jsonline.View(rec.Data)) {
-		o := nestedFormat.Parse(jsonline.View(rec.Data))
-		if o.Syntax == jsonline.Valid && o.Fields.shape == ofState {
-			if !r.keepsStates {
-				r.keepStates()
-			}
-			return o
-		}
-		o.Release()
-	}
-	return r.lineFormat().Of(rec)
-}
-
-// hasOnlyEvents reports whether the lines up to this one are events that have never looked native. A live input cannot look ahead, so
-// its first line must tell by itself.
-func (r *reader) hasOnlyEvents(text []byte) bool {
-	switch {
-	case r.first == ofEvent:
-		return true
-	case r.seen[ofAction]:
-		return false
-	case r.seen[ofEvent], r.seen[ofState]:
-		return r.seen[ofEvent]
-	}
-	line := gjson.ParseBytes(text)
-	return line.Get("event").Exists() && line.Get("after").IsObject() && !line.Get("action").Exists()
-}
-
-// changesNestedVoters reports whether a line has "config" under "after", and it or an earlier one begins a change.
-func (r *reader) changesNestedVoters(text string) bool {
-	if !strings.Contains(text, `"config"`) { // much faster than parsing
-		return false
-	}
-	values := gjson.GetMany(text, pathOfNestedVoters, "group", "action", "after.log", "event")
-	config, g := values[0], r.groupAt(r.events.Group(values[1].String()).Index)
-	conventions.NoteMayTurnToStates(&g.Recording)
-	label := cmp.Or(values[2].Str, values[4].Str)
-	beginsChange := label == "ChangeConfiguration" || hasConfigEntry(values[3].Raw)
-	changes := config.Exists() && (r.keepsStates || beginsChange || r.hasOtherVoters(g, config.Raw))
-	if changes && (r.seen[ofEvent] || label == "Restart") { // their names stay actions; a bootstrapped cluster begins with that one
-		conventions.NoteActionName(&g.Recording)
-	}
-	return changes
-}
-
-func (r *reader) keepStates() {
-	r.keepsStates, r.areEvents[ofState], r.opening = true, false, opening{}
-	if r.heads != nil && r.scouted == nil { // a scout is ahead of the other files
-		r.heads.NeedStates = true
-	}
-}
-
-// hasConfigEntry reports whether an entry of a log has the key "config". The search for that word is much faster than parsing.
-func hasConfigEntry(log string) bool {
-	return strings.Contains(log, `"config"`) && len(gjson.Get(log, "#.config").Array()) > 0
-}
-
-// hasOtherVoters reports whether a configuration is not the declared one, or is unreadable. The settings of an application are none.
-func (r *reader) hasOtherVoters(g *group, config string) bool {
-	r.mistakes.Reset()
-	id := r.parseConfig(g, config)
-	return id != 0 && id != g.Voters || len(r.mistakes.List) > 0
-}
+// A state may name a change of the voters, and its log need not say which entry that is. This file keeps such entries apart from commands.
 
 // followNamedChange takes the name of an action beside a state, if that is a step in a change of the voters.
 func (r *stateReader) followNamedChange() {
@@ -199,5 +108,8 @@ func (r *stateReader) precedesVoters() bool {
 	now := &r.a.After
 	isNew := now.AppliedIndex > r.s.AppliedIndex && now.AppliedIndex <= now.CommitIndex
 	setsOwnVoters := func(e spec.Entry) bool { return e.Index >= now.AppliedIndex && e.Config == now.Config }
+	if !r.has(keyLog) { // then only the line of its ChangeConfiguration has shown that entry
+		return isNew && r.g.mayBeChange(spec.Entry{Index: now.AppliedIndex}) && r.g.Profile.ConfigOnApply && now.Config == r.s.Config
+	}
 	return isNew && r.s.log.at(now.AppliedIndex).Config != 0 && !slices.ContainsFunc(r.s.log.entries, setsOwnVoters)
 }

@@ -24,17 +24,46 @@ func (d *decoder) passesRequestOn(c spec.State) bool {
 	return hasNoNewEntry || followsEarlyHandler || mayBeMereLabel && d.mayHaveReceived(c)
 }
 
-// quotesLeader reports whether the entry e of a follower's ClientRequest may be the one that its leader has made of that request. The log in
-// its state c must not have changed, nor be from before the step.
-func (d *decoder) quotesLeader(c spec.State, e spec.Entry) bool {
-	leader := d.leaderOf(c.CurrentTerm)
+// createsNothing reports whether a ClientRequest with the state c and some entries is refused or forwarded. If it has an index all the
+// same, the line must explain that. Its log must then be as it was, and not from before the step.
+func (d *decoder) createsNothing(c spec.State, entries []spec.Entry) bool {
+	if entries == nil {
+		return !d.l.event.OfSpec || d.passesRequestOn(c)
+	}
+	mayPrecedeAppend := d.c.requestsPrecede || d.c.logsEarly || d.use.showsBefore&spec.HasLastIndex != 0
+	isExplained := d.quotesLeader(c.CurrentTerm, entries[0]) || d.l.mayRefuse()
+	return isExplained && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog() && d.passesRequestOn(c)
+}
+
+// mayRefuse reports whether a line has an error, or a flag that we cannot read, such as "redirected".
+func (l *line) mayRefuse() bool { return l.has(names.Error) || l.hidesFlag }
+
+// quotesLeader reports whether the entry e of a follower's ClientRequest may be the one that the leader of a term has made of that request.
+func (d *decoder) quotesLeader(term uint64, e spec.Entry) bool {
+	leader := d.leaderOf(term)
 	if leader == nil || leader == d.s {
 		return false
 	}
 	created := *leader.createdNear(e.Index)
 	mayOverwrite := e.Index <= d.s.end && e.Index < created.Index // that command is not remembered
-	mayPrecedeAppend := d.c.requestsPrecede || d.c.logsEarly || d.use.showsBefore&spec.HasLastIndex != 0
-	return MayHaveCreated(created, e) && !mayOverwrite && d.isAction() && !mayPrecedeAppend && d.showsLogEnd() && d.keepsLog()
+	return MayHaveCreated(created, e) && !mayOverwrite
+}
+
+// observeRequest adds the state c of a line that creates none of its entries. Only a result, or a leader that has created them, proves that.
+func (d *decoder) observeRequest(c spec.State, entries []spec.Entry) {
+	if entries != nil && d.l.result != spec.Fails && !d.quotesLeader(c.CurrentTerm, entries[0]) {
+		conventions.Raise(&d.c.Recording, UnplacedRequest(d.c.NameOf(d.s.id), d.rec.Ref))
+	}
+	d.step(spec.Observe, c)
+	if d.l.namesAction() {
+		d.s.forwardedIn = d.s.term
+	}
+}
+
+// UnplacedRequest is the doubt about a server that does not lead, and whose log lacks the entry of its ClientRequest.
+func UnplacedRequest(name string, line spec.Ref) conventions.Doubt {
+	why := name + ` gives a ClientRequest an index that no leader has given it; if it refuses that request, leave out "index"`
+	return conventions.Doubt{About: "request of a follower", Line: uint64(line), Why: why}
 }
 
 // createdNear returns the place of the entry that s has created at an index. A later one may have taken it.

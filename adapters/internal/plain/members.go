@@ -112,7 +112,7 @@ type Heads struct {
 
 	StatesAreEvents bool       // in any file
 	NeedStates      bool       // one has a value that events would lose
-	StatesAreAfter  bool       // the reader of states has had a line with its state under "after"
+	StatesAreLoose  bool       // the reader of states has had a line that is an event by its keys, as with its state under "after"
 	NestedSigns     uint8      // by which package recording decides the next field
 	NestedAreEvents spec.Truth // once all files so far have been seen
 

@@ -32,8 +32,9 @@ func (d *decoder) allowLoading() {
 // keysOfSnapshot returns the keys with the last entry of the snapshot that a line takes or loads. A state from before that step has the former one.
 func (d *decoder) keysOfSnapshot() (index, term names.Key) {
 	l := d.l
-	precedesStep := d.isAction() && l.isState() && (d.c.logsEarly || d.actionsPrecede())
-	if precedesStep && l.has(names.SnapshotIndex) && l.number[names.Index] > l.number[names.SnapshotIndex] {
+	precedesStep := l.isState() && (d.c.logsEarly || d.actionsPrecede())
+	namesEntry := l.has(names.EntryTerm) && !l.isAfterStep() // a bare index may be the end of the log
+	if d.isAction() && (precedesStep || namesEntry) && l.has(names.SnapshotIndex) && l.number[names.Index] > l.number[names.SnapshotIndex] {
 		return names.Index, names.EntryTerm
 	}
 	return l.first(names.SnapshotIndex, names.Index), l.first(names.SnapshotTerm, names.EntryTerm)
@@ -66,7 +67,8 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	if d.loadsSnapshot(c, index) {
 		return
 	}
-	if index == names.NoKey || !d.isAction() || !d.s.hasFrom(d.s.term, d.position(index)) { // otherwise it brings no new entry
+	hasNativeName := l.title == spec.TakeSnapshot.String()
+	if index == names.NoKey || !d.isAction() && !hasNativeName || !d.s.hasLeadersEntry(d.position(index)) { // otherwise it brings no new entry
 		d.allowLoading()
 	}
 	if d.isRecorded() {
@@ -74,7 +76,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	}
 	isUncommitted := d.isAction() && d.knowsOrder() && l.has(names.Index) && d.position(index) > max(d.shared().committed, c.CommitIndex)
 	mayBeOfVariables := l.isState() && l.event.OfSpec && (d.isRecorded() || !isUncommitted) // see [decoder.followSnapshot]
-	isDocumented := l.isStated() || l.title == spec.TakeSnapshot.String() && d.isRecorded() // another event may name the first entry that it keeps
+	isDocumented := l.isStated() || hasNativeName && d.isRecorded()                         // another event may name the first entry that it keeps
 	if showsEnd := index == names.SnapshotIndex && !mayBeOfVariables || index == names.Index && isDocumented; !showsEnd {
 		return
 	}
@@ -84,6 +86,11 @@ func (d *decoder) takesSnapshot(c spec.State) {
 	if d.isRecorded() && !d.holds(conventions.Applies) { // nothing else bounds it
 		d.showsBareCommit(&a.After)
 	}
+}
+
+// hasLeadersEntry reports whether s has acknowledged the entry at an index in its term, or has both written and committed it.
+func (s *server) hasLeadersEntry(index uint64) bool {
+	return s.hasFrom(s.term, index) || index <= min(s.end, max(s.commit, s.lastApply))
 }
 
 // loadsSnapshot reads the action Snapshot, which takes or loads one, as the load of a leader's, and reports whether it did. It does if
@@ -129,7 +136,6 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 func (d *decoder) addLoad(c spec.State, index uint64) {
 	l, s := d.l, d.s
 	s.loadable.add(index)
-	s.held = heldEntries{} // some programs discard the whole log
 	if d.holds(conventions.Applies) {
 		c.Has, c.AppliedIndex, s.lastApply = c.Has|spec.HasApplied, index, index
 	}
@@ -169,7 +175,7 @@ func (d *decoder) passesSnapshot() {
 	}
 	d.compacts(reach)
 	d.allowLoading()
-	d.s.writes.snapshotIn, d.s.held = max(d.s.term, d.messageTerm()), heldEntries{}
+	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
 	if l.event.Receives && !l.event.Response || installs {

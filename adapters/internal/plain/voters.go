@@ -129,6 +129,9 @@ func findConfig(line gjson.Result) string {
 func (d *decoder) testConfig() {
 	l, declared := d.l, d.c.ConfigOf(d.c.Voters)
 	mayChange := l.event.Step == names.Reconfigure || !d.holds(conventions.FixedVoters)
+	if d.isAction() && !d.showsVotersAndEnd() {
+		d.c.showsEnds = spec.Fails
+	}
 	if l.configPath == "" || !d.isAction() || declared == nil || mayChange {
 		return
 	}
@@ -137,7 +140,14 @@ func (d *decoder) testConfig() {
 		d.learn(conventions.CommitQuorum, true)
 	}
 	isKnown := func(name string) bool { return d.c.Find(name) != spec.Nil } // otherwise it may list addresses, or settings
-	if !slices.ContainsFunc(shown.Voters, isKnown) || slices.Equal(d.c.ConfigOf(shown.In(d.c.Group)).Quorums, declared.Quorums) {
+	if !slices.ContainsFunc(shown.Voters, isKnown) {
+		return
+	}
+	if slices.Equal(d.c.ConfigOf(shown.In(d.c.Group)).Quorums, declared.Quorums) {
+		if d.c.showsEnds == spec.Unknown {
+			d.c.showsEnds = spec.Holds
+			conventions.NoteMayTurnToStates(&d.c.Recording)
+		}
 		return
 	}
 	d.learn(conventions.FixedVoters, false)
@@ -147,6 +157,12 @@ func (d *decoder) testConfig() {
 		about = l.aboutVotersOfEntry()
 	}
 	d.raise(about, fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
+}
+
+// showsVotersAndEnd reports whether a line has a flat state with "config", and with only the end of its log.
+func (d *decoder) showsVotersAndEnd() bool {
+	l := d.l
+	return l.configPath == "config" && l.role != spec.UnknownRole && l.showsCommit() && l.hasAny(names.OwnLastIndex, names.LastIndex)
 }
 
 // aboutVotersOfEntry names that doubt if the entry of the line may be a change. A ChangeConfiguration with the same index settles it.
