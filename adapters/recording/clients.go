@@ -22,6 +22,7 @@ type applies struct {
 	unnamed     uint64 // likewise, if the last one has had no index
 	changeUpTo  uint64 // an entry up to here may be a change of the voters that looks like a command
 	loadedUpTo  uint64 // it may have loaded a snapshot up to here, although its log has not shown that
+	seededUpTo  uint64 // likewise from a backup, before its first Apply
 	isFromStart bool   // events have shown that, so it has applied nothing while last is 0
 	isInCopies  bool   // the last such line has been sent again
 }
@@ -100,7 +101,7 @@ func (r *stateReader) committedInLog() uint64 {
 func (r *stateReader) beginApplies() {
 	r.s.applies.isFromStart = true
 	if first := r.g.ConfigOf(r.g.Voters); first == nil || !first.IsVoter(r.a.Server) {
-		r.s.applies.loadedUpTo = r.a.After.LastIndex
+		r.s.applies.seededUpTo = r.a.After.LastIndex
 	}
 }
 
@@ -162,11 +163,12 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 		r.doubtForwarded(rec, *e)
 		return
 	}
-	if e.Index != now.LastIndex || now.LastTerm != now.CurrentTerm || !hasCommand(*e) {
+	isNew := now.LastTerm == now.CurrentTerm || !r.has(keyLastTerm) && r.role == spec.Leader && now.LastIndex > r.s.LastIndex
+	if e.Index != now.LastIndex || !isNew || !hasCommand(*e) {
 		return
 	}
 	mayShareEntry := r.has(keyLog) && r.s.log.at(e.Index).Hash != last.Hash // as in a batch
-	if e.Term = now.LastTerm; e.Index == last.Index && e.Term == last.Term && e.Hash != last.Hash && !mayShareEntry {
+	if e.Term = now.CurrentTerm; e.Index == last.Index && e.Term == last.Term && e.Hash != last.Hash && !mayShareEntry {
 		r.raise("repeated ClientRequest", rec.Ref, fmt.Sprintf(`%s takes a second command at one index; if it is no new entry, or follows that one, leave out "index"`,
 			r.g.NameOf(r.a.Server)))
 		return
@@ -207,7 +209,8 @@ func (r *stateReader) showApplied(rec *ingest.Record, beside *plain.Beside) {
 	if s.applies.isInCopies = isCopy; !isCopy {
 		s.applies.first, s.applies.last, s.applies.unnamed = cmp.Or(earlier.first, e.Index), e.Index, 0
 	}
-	beside.ChangeUpTo, beside.LoadedUpTo = s.applies.changeUpTo, s.applies.loadedUpTo
+	beside.ChangeUpTo, beside.LoadedUpTo = s.applies.changeUpTo, max(s.applies.loadedUpTo, s.applies.seededUpTo)
+	s.applies.seededUpTo = 0
 	if e.Index > now.CommitIndex && !r.g.hasMessages { // its server may set the commit index afterwards
 		r.raise("answer", rec.Ref, appliesBeyondCommit)
 		return

@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/hidden"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // The reader of events counts majorities of the declared voters, so a "config" that repeats those tells it nothing. Once a line has
@@ -73,21 +74,28 @@ func (r *reader) changesVotersOfEvents(text string) bool {
 	case mentions(`"after"`) && gjson.Get(text, pathOfNestedVoters).Exists():
 		return r.changesNestedVoters(text)
 	}
-	return r.changesFlatVoters(text)
+	return mentions("ChangeConfiguration") && r.changesFlatVoters(text)
 }
 
-// changesFlatVoters is that for a flat line. Its values may be from before its step, and its "config" may be something else, so it must
-// name the change, and the earlier lines must have ruled those out.
+// changesFlatVoters is that for a flat line. Its values may be from before its step, and its "config" may be something else, or never change.
+// So the earlier lines must have ruled those out, and this one must show a leader that appends the change.
 func (r *reader) changesFlatVoters(text string) bool {
-	if cmp.Or(gjson.Get(text, "action").Str, gjson.Get(text, "event").Str) != "ChangeConfiguration" {
+	o := r.looseFormat().Parse(text)
+	defer o.Release()
+	l := &o.Fields
+	if o.Syntax != jsonline.Valid || l.role != spec.Leader || !l.hasOnlyLabel("ChangeConfiguration") {
 		return false
 	}
-	g := r.events.Group(gjson.Get(text, "group").String())
-	isExact := r.events.HasExactStates(g.Index)
-	if isExact {
+	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
+	leader := g.Find(l.text(keyServer))
+	if leader == spec.Nil || !r.events.HasExactStates(g.Index) || l.numbers[keyLastIndex] <= r.events.Last(g.Index, leader).LastIndex {
+		return false
+	}
+	changes := r.in.Headers.Of(g.Name).Profile.ConfigOnApply || r.hasOtherVoters(g, l.text(keyConfig))
+	if changes {
 		conventions.NoteActionName(&g.Recording)
 	}
-	return isExact
+	return changes
 }
 
 // changesNestedVoters is that for a state under "after".

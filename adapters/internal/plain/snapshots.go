@@ -142,7 +142,8 @@ func (d *decoder) addLoad(c spec.State, index uint64) {
 	_, term := d.keysOfSnapshot()
 	last := spec.Entry{Index: index, Term: l.number[term]}
 	setCommit(&c, cmp.Or(c.CommitIndex, max(s.commit, index)))
-	isBehind := max(s.end, s.longest, s.writes.reach) < index && s.writes.unansweredIn == 0
+	showsEachWrite := s.writes.unansweredIn == 0 || d.holds(conventions.EachEntry)
+	isBehind := max(s.end, s.longest, s.writes.reach) < index && showsEachWrite
 	if d.readLog(&c); isBehind && !has(&c, spec.HasLastIndex) { // the snapshot is then its whole log
 		setLastIndex(&c, index)
 	}
