@@ -81,6 +81,21 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
+// testdata/actions has runs of etcd-io/raft 3.7.0 and hashicorp/raft 1.8.0 with one line for each action. They are named likewise.
+func TestActionsOfLibraries(t *testing.T) {
+	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		name, line, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".ndjson.gz"), "-at-")
+		cause, _ := strconv.ParseUint(line, 10, 64)
+		t.Run(name, func(t *testing.T) {
+			r := checkText(t, rewrite(t, file, func(state) {}), "")
+			assert.Equal(t, cause, firstViolation(r), describe(r))
+			assert.Equal(t, cause == 0, r.Summary.Verdict == replay.Conforms, describe(r))
+		})
+	}
+}
+
 func summaryOf(t *testing.T, file string, change func(state)) string {
 	var out strings.Builder
 	require.NoError(t, report.Summary(&out, checkText(t, rewrite(t, file, change), ""), report.TextOptions{}))

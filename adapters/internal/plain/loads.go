@@ -15,6 +15,8 @@ type loadable struct {
 	isVague  bool     // it has received a snapshot whose line lacks the end, so that may be any which a server has taken
 	mayBeAny bool     // and no line has shown one of its sender
 
+	beforeCommit uint64 // the last one that it has loaded without raising its commit index
+
 	hidesStart bool // its last restart has not shown lastApplied, and its state machine may have been on disk
 }
 

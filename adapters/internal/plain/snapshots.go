@@ -120,8 +120,10 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 		d.readLog(&c)
 		d.observeBefore(&c, logEnd|spec.HasCommit)
 		c.LastIndex, c.LastTerm = 0, 0
-	case lags(names.Commit), lags(names.Applied):
+	case lags(names.Applied):
 		return false
+	case lags(l.keyOfCommit()): // some programs leave that to the next request
+		return d.loadsBeforeCommit(c, index)
 	}
 	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
@@ -129,6 +131,18 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	}
 	defaultTerm(&c, term)
 	d.addLoad(c, index)
+	return true
+}
+
+// loadsBeforeCommit adds the load of a snapshot beyond the commit index in c, if the state machine or the log shows it, and reports whether it did.
+// The machine would want that index committed, so only the next Apply moves the state machine.
+func (d *decoder) loadsBeforeCommit(c spec.State, index uint64) bool {
+	if !d.l.has(names.Applied) && d.endOnLine() <= d.s.end {
+		return false
+	}
+	d.s.loadable.add(index)
+	d.s.loadable.beforeCommit = index
+	d.takesEntries(c, nil)
 	return true
 }
 

@@ -106,8 +106,9 @@ func (d *decoder) keepOwnLog() {
 		forget(&c, spec.HasTerm)
 	}
 	forget(&c, spec.HasRole|spec.HasVote|d.judged&^spec.HasTerm)
-	// lastApplied may run ahead of the lines of the applied entries, but not of the commit index beside it.
-	if commit := l.keyOfCommit(); commit != names.NoKey && l.number[names.Applied] > l.number[commit] {
+	// lastApplied may run ahead of the lines of the applied entries, but only a leader's snapshot takes it beyond the commit index beside it.
+	commit := l.keyOfCommit()
+	if commit != names.NoKey && l.number[names.Applied] > l.number[commit] && d.position(names.Applied) > d.s.loadable.beforeCommit {
 		c.Has, c.AppliedIndex = c.Has|spec.HasApplied, d.position(names.Applied)
 		setCommit(&c, d.position(commit))
 	}
