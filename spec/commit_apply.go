@@ -140,7 +140,9 @@ func (m *Machine) checkInOrder(s *server, n uint64) {
 // mayHaveLoadedSnapshot reports whether a leader's snapshot up to n would explain a state. Many programs leave their commit index as
 // it was when they load one.
 func (m *Machine) mayHaveLoadedSnapshot(s *server, n uint64) bool {
-	if c := &m.action.After; m.lineIsState && c.Has&HasSnapshot != 0 {
+	c := &m.action.After
+	isEventOfLoad := m.missing.impliedMessages && c.Has == HasSnapshot|HasApplied // among events, only a load shows just those two
+	if (m.lineIsState || isEventOfLoad) && c.Has&HasSnapshot != 0 {
 		isOwn := c.Role == Leader && c.SnapshotTerm == c.CurrentTerm                    // no other leader has had that entry
 		return !isOwn && n <= c.SnapshotIndex && (n <= m.MaxCommit || m.missing.causes) // unless lines are in order, the leader's commit may show later
 	}

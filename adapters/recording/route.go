@@ -64,7 +64,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
 		p.hasOwnEnd = object.Get("ownLastIndex").Exists()
-		mayBeAction := p.paths[keyTerm] == "currentTerm" || (p.hasStateAfter || object.Get("action").Exists()) && object.Get("index").Exists()
+		mayBeAction := p.paths[keyTerm] == "currentTerm" || (p.prefersState || object.Get("action").Exists()) && object.Get("index").Exists()
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}

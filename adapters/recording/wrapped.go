@@ -30,7 +30,7 @@ func objectsWithRole(object gjson.Result, path string, depth int) (paths []strin
 // locateWrapped finds the keys of a line that has a whole state under one of its keys, and sets the wrapper if it has.
 func (p *parser) locateWrapped(object gjson.Result) {
 	paths := objectsWithRole(object, "", 0)
-	if p.hasStateAfter {
+	if p.prefersState {
 		paths = []string{"after"}
 	}
 	if len(paths) != 1 || paths[0] == "" { // two states are those around a step, or of several servers
@@ -45,7 +45,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	}
 	inner := len(p.leaves)
 	p.collect(object, "", func(m *meaning) bool { return m.mayNest || strings.HasPrefix(wrapper, m.path+".") })
-	if p.hasStateAfter {
+	if p.prefersState {
 		leaveToMessage(p.leaves[inner:], p.leaves[:inner], names.EventOf(cmp.Or(object.Get("action").Str, object.Get("event").Str)))
 	}
 	p.leaves = slices.DeleteFunc(p.leaves, func(f leaf) bool { return f.path == wrapper })
@@ -55,7 +55,7 @@ func (p *parser) locateWrapped(object gjson.Result) {
 	namesStep := func(title string) bool { return names.EventOf(object.Get(title).Str).Step > names.Observe }
 	isEvent := !strings.HasPrefix(p.paths[keyServer], prefix) && slices.ContainsFunc(p.titles, namesStep)
 	hasVoters := p.keys&ofEveryState == ofEveryState && p.keys&ofLog != 0 && p.has(keyConfig) // which no search would find
-	if (p.hasBasicKeys() || hasVoters) && (!isEvent || p.hasStateAfter) {
+	if (p.hasBasicKeys() || hasVoters) && (!isEvent || p.prefersState) {
 		p.wrapper, p.isBare = strings.Clone(wrapper), true
 	}
 }

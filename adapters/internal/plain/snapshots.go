@@ -68,7 +68,8 @@ func (d *decoder) takesSnapshot(c spec.State) {
 		return
 	}
 	hasNativeName := l.title == spec.TakeSnapshot.String()
-	if index == names.NoKey || !d.isAction() && !hasNativeName || !d.s.hasLeadersEntry(d.position(index)) { // otherwise it brings no new entry
+	bringsNoEntry := index != names.NoKey && (d.isAction() || hasNativeName) && d.s.hasLeadersEntry(d.position(index))
+	if !bringsNoEntry {
 		d.allowLoading()
 	}
 	if d.isRecorded() {
@@ -104,6 +105,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	about := subject{kind: snapshotAt, index: index}
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
+	_, endsOtherwise := d.show(subject{kind: snapshotTermAt, index: index}, l.number[names.EntryTerm])
 	if !d.isAction() && l.title != "snapshot" { // a program may have another name for its own snapshots
 		return false
 	}
@@ -123,7 +125,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	case lags(names.Applied):
 		return false
 	case lags(l.keyOfCommit()): // some programs leave that to the next request
-		return d.loadsBeforeCommit(c, index)
+		return !endsOtherwise && d.loadsBeforeCommit(c, index)
 	}
 	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
@@ -135,14 +137,17 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 }
 
 // loadsBeforeCommit adds the load of a snapshot beyond the commit index in c, if the state machine or the log shows it, and reports whether it did.
-// The machine would want that index committed, so only the next Apply moves the state machine.
 func (d *decoder) loadsBeforeCommit(c spec.State, index uint64) bool {
-	if !d.l.has(names.Applied) && d.endOnLine() <= d.s.end {
+	showsLoad := d.l.has(names.Applied) || d.endOnLine() > d.s.end
+	if !showsLoad || c.CommitIndex < d.s.commit {
 		return false
 	}
-	d.s.loadable.add(index)
-	d.s.loadable.beforeCommit = index
+	d.s.loadable.beforeCommit, d.s.lastApply = index, index
 	d.takesEntries(c, nil)
+	_, term := d.keysOfSnapshot()
+	d.add(spec.Observe).After = spec.State{ // the two together tell the machine that this is a load
+		Has: spec.HasSnapshot | spec.HasApplied, SnapshotIndex: index, SnapshotTerm: d.l.number[term], AppliedIndex: index,
+	}
 	return true
 }
 

@@ -159,7 +159,7 @@ func (d *decoder) testConfig() {
 	d.raise(about, fmt.Sprintf("%s shows other voters than the declared ones; log each change as ChangeConfiguration", d.c.NameOf(d.s.id)))
 }
 
-// showsVotersAndEnd reports whether a line has a flat state with "config", and with only the end of its log.
+// showsVotersAndEnd reports whether a line has a flat state with "config", and the end of its log.
 func (d *decoder) showsVotersAndEnd() bool {
 	l := d.l
 	return l.configPath == "config" && l.role != spec.UnknownRole && l.showsCommit() && l.hasAny(names.OwnLastIndex, names.LastIndex)
