@@ -50,6 +50,14 @@ func (d *decoder) followRewrite(entries []spec.Entry) (isUnfinished bool) {
 	return true
 }
 
+// holdReceived takes the line of a message, before which the log has had some end. If a handler shows its new end, the lines of those
+// entries may still follow.
+func (d *decoder) holdReceived(end uint64) {
+	if s := d.s; s.end != end && d.l.event.Step == names.AppendEntries && s.role != spec.Leader && s.held.next == 0 {
+		s.held = heldEntries{term: s.term, end: s.end}
+	}
+}
+
 // endRewrite takes a step that comes before those lines.
 func (d *decoder) endRewrite(step string) {
 	if held := &d.s.held; held.next != 0 {

@@ -105,7 +105,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	about := subject{kind: snapshotAt, index: index}
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
-	_, endsOtherwise := d.show(subject{kind: snapshotTermAt, index: index}, l.number[names.EntryTerm])
+	endsOtherwise := d.endsSnapshotOtherwise(index)
 	if !d.isAction() && l.title != "snapshot" { // a program may have another name for its own snapshots
 		return false
 	}
@@ -124,8 +124,11 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 		c.LastIndex, c.LastTerm = 0, 0
 	case lags(names.Applied):
 		return false
+	case lags(l.keyOfCommit()) && endsOtherwise:
+		d.raise("other snapshot", fmt.Sprintf("%s has a snapshot up to %d with another term than an earlier one", d.c.NameOf(s.id), index))
+		return false
 	case lags(l.keyOfCommit()): // some programs leave that to the next request
-		return !endsOtherwise && d.loadsBeforeCommit(c, index)
+		return d.loadsBeforeCommit(c, index)
 	}
 	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
@@ -136,9 +139,17 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	return true
 }
 
+// endsSnapshotOtherwise notes the term of the snapshot up to an index, and reports whether an earlier line has shown another.
+func (d *decoder) endsSnapshotOtherwise(index uint64) (differs bool) {
+	if _, term := d.keysOfSnapshot(); term != names.NoKey {
+		_, differs = d.show(subject{kind: snapshotTermAt, index: index}, d.l.number[term])
+	}
+	return differs
+}
+
 // loadsBeforeCommit adds the load of a snapshot beyond the commit index in c, if the state machine or the log shows it, and reports whether it did.
 func (d *decoder) loadsBeforeCommit(c spec.State, index uint64) bool {
-	showsLoad := d.l.has(names.Applied) || d.endOnLine() > d.s.end
+	showsLoad := d.l.has(names.Applied) || d.endOnLine() > d.s.end || d.showsLogEnd() && d.endOnLine() < d.s.end
 	if !showsLoad || c.CommitIndex < d.s.commit {
 		return false
 	}
