@@ -55,12 +55,18 @@ func withoutInEntries(key string) func(state) {
 	}
 }
 
+// labelOfRun returns the name of a run, and the line of its planted bug; 0 if it has none.
+func labelOfRun(file string) (name string, cause uint64) {
+	name, line, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".ndjson.gz"), "-at-")
+	cause, _ = strconv.ParseUint(line, 10, 64)
+	return name, cause
+}
+
 func TestLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/libraries/*.ndjson.gz")
 	require.NotEmpty(t, files)
 	for _, file := range files {
-		name, line, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".ndjson.gz"), "-at-")
-		cause, _ := strconv.ParseUint(line, 10, 64)
+		name, cause := labelOfRun(file)
 		for _, w := range ways {
 			t.Run(name+"/"+w.name, func(t *testing.T) {
 				r := checkText(t, rewrite(t, file, w.change), "")
@@ -86,8 +92,7 @@ func TestActionsOfLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
 	require.NotEmpty(t, files)
 	for _, file := range files {
-		name, line, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".ndjson.gz"), "-at-")
-		cause, _ := strconv.ParseUint(line, 10, 64)
+		name, cause := labelOfRun(file)
 		t.Run(name, func(t *testing.T) {
 			r := checkText(t, rewrite(t, file, func(state) {}), "")
 			assert.Equal(t, cause, firstViolation(r), describe(r))
