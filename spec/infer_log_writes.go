@@ -186,10 +186,16 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 	if m.missing.implies(ImpliedBatches) || e.Index == 0 { // the line may omit earlier entries of its write, or has no index
 		return
 	}
+	showsWholeWrite := len(m.action.Entries) > 1 || m.by.basis() == hidden.WholeWrite || m.Group.Conventions.States(conventions.EachEntry)
+	m.checkWritesAfterPrev(s, e, term, new(m.logsAfterPending(s)), showsWholeWrite)
+}
+
+// checkWritesAfterPrev is that check for the logs which s may have had before it has written e.
+func (m *Machine) checkWritesAfterPrev(s *server, e *Entry, term uint64, logs *Logs, showsWholeWrite bool) {
 	if e.Term != 0 { // compare with the leader that created e
 		term = e.Term
 	}
-	prev, logs := m.leaderLog(term, e.Index-1), m.logsAfterPending(s)
+	prev := m.leaderLog(term, e.Index-1)
 	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.hasPrefix(l, prev) })); b != nil {
 		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
 			m.Name(s.id), m.written(e.Index), m.TipText(prev), term, m.hasAt(s, prev.Index))
@@ -198,7 +204,6 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 		}
 		// The line may stand for a batch that brings prev too. But a batch that replaced prev would have truncated the log before it.
 		hasJustKeptPrev := s.lines.truncation.By.Ref == s.lines.last && prev.Index+1 < s.lines.truncation.N
-		showsWholeWrite := len(m.action.Entries) > 1 || m.by.basis() == hidden.WholeWrite || m.Group.Conventions.States(conventions.EachEntry)
 		if !showsWholeWrite && !hasJustKeptPrev {
 			b.Doubt("the line stands for several entries, and names only the last")
 			b.Help = "if a follower logs each entry that it writes, say so in a mapping: conventions: {eachEntry: true}"

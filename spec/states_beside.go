@@ -12,7 +12,10 @@ import "github.com/tracecheck/tracecheck/internal/hidden"
 func (m *Machine) receiveBeside(s *server, a *Action) (accepts bool) {
 	beside := hidden.BesideOf(a)
 	if beside != nil {
-		m.noteArrivalBeside(s, &beside.Received)
+		m.noteArrivalBeside(s, &beside.Arrived)
+		if beside.IsWholeStep && beside.Received.Type == NoMessage && !m.missing.causesOfState { // an Append
+			m.checkWritesAfterPrev(s, &beside.Entries[0], a.After.CurrentTerm, &s.logs, beside.IsBatch)
+		}
 	}
 	if beside == nil || !beside.Received.isFromLeader() || beside.Received.Term < a.After.CurrentTerm {
 		return false
@@ -79,9 +82,11 @@ func (m *Machine) judgeBeside(s *server, a *Action) {
 		m.claimHeldEntries(s, step)
 	case step.Kind == Send:
 		m.judgeAnswerOfState(s, step, &beside.Received)
-	case step.Kind == ClientRequest: // the state has had that step, without the command
-		m.checkHoldsContents(s, &step.Entries[0])
-	case step.Kind != Observe:
+	case step.Kind == ClientRequest, step.Kind == Observe: // the state has had that write, without the commands
+		for i := range step.Entries {
+			m.checkHoldsContents(s, &step.Entries[i])
+		}
+	default:
 		m.judgeEntryOfState(s, step, beside)
 	}
 	m.action, m.by = a, byState

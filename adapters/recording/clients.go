@@ -65,7 +65,7 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	case r.hidesChange():
 		r.followHiddenChange()
 	}
-	if !r.hasEntry && !r.createsEntry || !r.namesAction() {
+	if !r.hasEntry && !r.writes || !r.namesAction() {
 		return
 	}
 	beside := r.events.ReadBeside(rec, r.a)
@@ -75,6 +75,8 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 	switch step := spec.Kind(beside.Step); {
 	case step == spec.ClientRequest:
 		r.showCreated(rec, beside)
+	case step == spec.Observe:
+		r.showWritten(rec, beside)
 	case step == spec.Apply:
 		r.showApplied(rec, beside)
 	case r.role == spec.Leader, conventions.NamesActions(&r.g.Recording): // a follower's label may be about its copy
@@ -159,6 +161,9 @@ func (r *stateReader) mayLoadSnapshot() bool {
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
+	if e.Index == 0 && r.role == spec.Leader {
+		e.Index = r.indexOfRequest()
+	}
 	if r.role == spec.Follower && r.s.Role == spec.Follower && now.LastIndex == r.s.LastIndex { // it has created nothing
 		r.doubtForwarded(rec, *e)
 		return

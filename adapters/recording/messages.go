@@ -32,7 +32,13 @@ func (r *stateReader) followAction(rec *ingest.Record) {
 
 // namesAction reports whether the label of a state, if it has the name of an action, is more than a program's own word.
 func (r *stateReader) namesAction() bool {
-	return r.isAction || r.g.hasMessages || r.g.wereEvents || r.hasLooseStates && conventions.NamesActions(&r.g.Recording)
+	return r.isAction || r.g.hasMessages || r.g.wereEvents || r.hasLooseStates && conventions.NamesActions(&r.g.Recording) || r.isLabelledAsAction()
+}
+
+// isLabelledAsAction reports whether a state has the manual's key for an action, and one of its names.
+func (r *stateReader) isLabelledAsAction() bool {
+	label := r.onlyLabel()
+	return slices.Contains(r.ignored, "action") && r.eventOf(label).Certainty == names.Stated && label != "" && label[0] <= 'Z'
 }
 
 // eventOf is [names.EventOf], which is slow, with a cache.
@@ -112,6 +118,7 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 	}
 	r.trimSent(&beside.Sent)
 	r.compareSent(rec, beside.Entries)
+	beside.Arrived = beside.Received
 	r.followArrival(&beside.Received, rec.Ref)
 	hidden.SetBeside(r.a, beside)
 	return beside
@@ -137,18 +144,7 @@ func (l *line) withoutOffer(g *group) *line {
 	if l.has(keyLog) && g.shownKeys.has(keyLog) && g.shownKeys&ofEnd == 0 {
 		offered |= ofEnd
 	}
-	if l.keys&offered == 0 {
-		return l
-	}
-	own := *l
-	own.layout = new(*l.layout)
-	own.keys, own.documented = own.keys&^offered, own.documented&^offered
-	for k := range numKeys {
-		if offered.has(k) {
-			own.numbers[k] = 0
-		}
-	}
-	return &own
+	return l.without(offered)
 }
 
 // isPreVote reports whether m may belong to a pre-vote that is not marked as one. Once a line has shown such a pre-vote, any message of an

@@ -64,7 +64,8 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
 		p.hasOwnEnd = object.Get("ownLastIndex").Exists()
-		mayBeAction := p.paths[keyTerm] == "currentTerm" || (p.prefersState || object.Get("action").Exists()) && object.Get("index").Exists()
+		mayHaveEntry := names.CountKeys(object, "index", "entries", "command") > 0
+		mayBeAction := p.paths[keyTerm] == "currentTerm" || (p.prefersState || object.Get("action").Exists()) && mayHaveEntry
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false
 		}
@@ -76,7 +77,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		p.titles = append(p.titles, s.TitlePaths...)
 		p.isAction, p.isStepOfSpec, p.hasMessage = s.IsAction, s.IsStepOfSpec, s.HasMessage
 		p.beside = s.PathsBeside
-		p.hasEntry, p.createsEntry, p.hasOwnTerm = s.HasEntry, s.CreatesEntry, s.Paths[names.OwnTerm] == "currentTerm"
+		p.hasEntry, p.writes, p.hasOwnTerm = s.HasEntry, s.WritesEntries, s.Paths[names.OwnTerm] == "currentTerm"
 		return s.IsActionWithMessage
 	}
 	return false

@@ -30,6 +30,11 @@ func hasSignOfEvent(line gjson.Result) bool {
 	return hasOtherMessage || isOtherAction
 }
 
+// hasFlatRequest reports whether a line is a ClientRequest with its entry beside the action. The native format would read none of those.
+func hasFlatRequest(line gjson.Result) bool {
+	return line.Get("action").Str == "ClientRequest" && line.Get("after").IsObject() && line.Get("command").Exists() && !line.Get("entry").Exists()
+}
+
 // hidesRequest reports whether a line is a handler without its message, which a native whole run would show.
 func hidesRequest(line gjson.Result) bool {
 	return line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
@@ -66,10 +71,11 @@ const (
 	ofHiddenRequest
 	ofUncastVote
 	ofSharedValue // which the reader of events takes too, but is typical of native actions
+	ofFlatRequest
 )
 
 // wordsOfSigns are those of which a line needs one to matter after a native message. To parse all would slow short traces by a fifth.
-var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm"}
+var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm", "ClientRequest"}
 
 // with adds the signs on a line.
 func (s signs) with(text []byte) signs {
@@ -87,6 +93,7 @@ func (s signs) with(text []byte) signs {
 		ofNativeMessage.when(line.Get("message.term").Exists()) |
 		ofProfile.when(line.Get("profile").Exists()) |
 		ofHiddenRequest.when(hidesRequest(line)) |
+		ofFlatRequest.when(hasFlatRequest(line)) |
 		ofUncastVote.when(castsNoVote(line))
 }
 
@@ -101,10 +108,12 @@ func (s signs) has(all signs) bool { return s&all == all }
 
 // areNative reports whether no further line can make events of these.
 func (s signs) areNative() bool {
-	return s&(ofNativeValue|ofEventKey|ofHiddenRequest) == ofNativeValue || s.has(ofNativeMessage) && s&(ofNativeValue|ofProfile|ofSharedValue) != 0
+	fitsWell := s&(ofNativeValue|ofEventKey|ofHiddenRequest) == ofNativeValue || s.has(ofNativeMessage) && s&(ofNativeValue|ofProfile) != 0
+	return fitsWell && !s.has(ofFlatRequest)
 }
 
 func (s signs) areEvents() bool {
 	fitsBadly := s.has(ofHiddenRequest) || s.has(ofUncastVote) && !s.has(ofProfile) // as native actions, they would be accused
-	return !s.areNative() && (s.has(ofEventKey) || fitsBadly && !s.has(ofNativeMessage))
+	isTypical := s.has(ofNativeMessage | ofSharedValue)                             // of native actions, so one stray line does not decide
+	return s.has(ofFlatRequest) || !s.areNative() && !isTypical && (s.has(ofEventKey) || fitsBadly && !s.has(ofNativeMessage))
 }

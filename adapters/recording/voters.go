@@ -23,6 +23,22 @@ func (r *stateReader) followNamedChange() {
 	}
 }
 
+// placeVoters finds out whether "config" is a variable of the servers. If only ChangeConfiguration has it, it is the argument of that
+// action, as in the native format. The states then hide their voters.
+func (r *stateReader) placeVoters() {
+	g, isChange := r.g, r.hasOnlyLabel("ChangeConfiguration")
+	switch {
+	case r.has(keyConfig) && !isChange:
+		g.hasOwnVoters = true
+	case g.hasOwnVoters:
+	case !r.has(keyConfig) && r.s.filled.has(keyConfig):
+		r.s.filled, g.hasConfigs = r.s.filled&^keyConfig.bit(), false
+		g.noteVoterChange()
+	case isChange && g.hidesVoters:
+		r.line = r.without(keyConfig.bit())
+	}
+}
+
 // hasNewVoters reports whether a state has other voters than the last one of its server, and no entry of its log has those.
 func (r *stateReader) hasNewVoters() bool {
 	now := &r.a.After

@@ -3,6 +3,7 @@ package hidden
 // Beside is what the line of an action shows beside the whole state of its server.
 type Beside[Message, Entry any] struct {
 	Received, Sent Message // the type of either may be none
+	Arrived        Message // like Received, also if the line of its send may be missing
 	MayPrecedeSend bool    // the state may be from before the step, so that it says nothing about Sent
 	IsWholeStep    bool    // the previous state of the server is from before Received, and this one has all its effects
 

@@ -51,6 +51,9 @@ func (d *decoder) ReadBeside(rec *ingest.Record, state *spec.Action) *Beside {
 	if slices.Contains(requestsBesideStates, j.l.event.Step) && !j.l.pre {
 		return j.messagesBeside(state.After.CurrentTerm)
 	}
+	if j.l.event.Step == names.Append {
+		return j.writeBeside()
+	}
 	return j.entryBeside()
 }
 
@@ -59,7 +62,7 @@ func (d *decoder) CommandBeside(rec *ingest.Record, state *spec.Action, place in
 	o := j.format.Of(rec)
 	defer o.Release()
 	item := `{"command":` + cmp.Or(o.Fields.text(names.Command), "null") + "}"
-	if o.Fields.event.Step == names.AppendEntries {
+	if step := o.Fields.event.Step; step == names.AppendEntries || step == names.Append {
 		item = cmp.Or(gjson.Get(o.Fields.text(names.Entries), strconv.Itoa(place)).Raw, item)
 	}
 	return new(j.contentsOf(item))
@@ -78,7 +81,7 @@ func (d *decoder) entryBeside() *Beside {
 	}
 	promisesLess := step != spec.Apply && (l.result == spec.Fails || l.has(names.Tally)) // as Kafka's acks do; a command that fails is still applied
 	countsAlike := d.holds(conventions.IndexesFromZero) == d.holds(conventions.CommitsFromZero)
-	if step == spec.Observe || !l.has(names.Index) || promisesLess || !countsAlike {
+	if step == spec.Observe || !l.has(names.Index) && step != spec.ClientRequest || promisesLess || !countsAlike {
 		return nil
 	}
 	e := spec.Entry{Term: l.number[names.EntryTerm]}
@@ -101,6 +104,16 @@ func (d *decoder) entryBeside() *Beside {
 	beside.IsBatch = l.isBatch()
 	beside.FirstApplied, beside.StatesFirst = d.firstApplied(e.Index)
 	return beside
+}
+
+// writeBeside returns the entries of an Append, or nil if it does not say where they are.
+func (d *decoder) writeBeside() *Beside {
+	l, entries := d.l, d.newEntries()
+	if entries == nil || !d.countsAsStates() || d.holds(conventions.IndexesFromZero) != d.holds(conventions.EndsFromZero) {
+		return nil
+	}
+	d.markCommands(entries)
+	return &Beside{Entries: entries, IsBatch: l.has(names.Entries)}
 }
 
 // messagesBeside returns the messages of the current line, whose state has some term. It returns nil if their direction or their peer is open.
@@ -149,13 +162,18 @@ func (d *decoder) requestBeside(kind spec.MessageType, from, to spec.ID) (spec.M
 		return spec.Message{Type: kind, Has: spec.MsgTerm, From: from, To: to, Term: d.messageTerm()}, nil
 	}
 	m, entries := d.request(kind, from, to)
+	d.markCommands(entries)
+	return m, entries
+}
+
+// markCommands says which entries of a line the state machine must get.
+func (d *decoder) markCommands(entries []spec.Entry) {
 	mayChangeVoters := strings.Contains(d.l.text(names.Entries), `"config"`)
 	for i, e := range entries {
 		if e.HasHash && e.Hash != entry.HashOfNoOps && !mayChangeVoters {
 			entries[i].Kind = spec.Command
 		}
 	}
-	return m, entries
 }
 
 // answerBeside returns the answer on the current line. It has no type unless the line shows its result and both its ends.

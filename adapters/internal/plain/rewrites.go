@@ -14,14 +14,17 @@ import (
 // heldEntries are those that the leader of a term has brought a follower, and that it must still have.
 type heldEntries struct {
 	term, end uint64
+	written   uint64 // the last one that an Append has had; only a handler has shown the later ones
 	next      uint64 // the one that it must write again next; 0 if it owes none
 }
 
-// rewritesEntry reports whether a follower's Append has one entry, and the same leader has brought it later ones.
+// rewritesEntry reports whether the same leader has brought a follower later entries than those of its Append. A list that is written again
+// is a whole request, so no more lines follow it.
 func (d *decoder) rewritesEntry(entries []spec.Entry) bool {
 	s := d.s
-	isEarlier := len(entries) == 1 && entries[0].Index < s.end && s.end <= s.held.end
-	return isEarlier && s.held.term == d.termOnLine() && d.isAction() && !d.l.has(names.Entries) && !d.showsLogEnd()
+	isEarlier := len(entries) > 0 && entries[len(entries)-1].Index < s.end && s.end <= s.held.end
+	mayGoOn := isEarlier && (!d.l.has(names.Entries) || entries[0].Index > s.held.written)
+	return mayGoOn && s.held.term == d.termOnLine() && d.isAction() && !d.showsLogEnd()
 }
 
 // followRewrite takes a follower's Append, and reports whether it leaves the later entries to the lines that follow.
@@ -36,24 +39,30 @@ func (d *decoder) followRewrite(entries []spec.Entry) (isUnfinished bool) {
 	}
 	if !d.rewritesEntry(entries) {
 		if len(entries) > 0 {
-			*held = heldEntries{term: d.termOnLine(), end: entries[len(entries)-1].Index}
+			end := entries[len(entries)-1].Index
+			*held = heldEntries{term: d.termOnLine(), end: end, written: end}
 		}
 		return false
 	}
+	last := entries[len(entries)-1].Index
 	if held.next == 0 {
 		why := fmt.Sprintf(`%s ends its log at entry %d, which it had already, and does not write again up to %d; if it keeps the later entries, add "ownLastIndex" to Append`,
-			d.c.NameOf(d.s.id), entries[0].Index, d.s.end)
+			d.c.NameOf(d.s.id), last, d.s.end)
 		d.raise(d.rewrite(), why)
 		d.addExcuse(d.rewrite(), conventions.NeedlessCut, "server "+why)
 	}
-	held.next = entries[0].Index + 1
+	held.next, held.written = last+1, max(held.written, last)
 	return true
 }
 
 // holdReceived takes the line of a message, before which the log has had some end. If a handler shows its new end, the lines of those
 // entries may still follow.
 func (d *decoder) holdReceived(end uint64) {
-	if s := d.s; s.end != end && d.l.event.Step == names.AppendEntries && s.role != spec.Leader && s.held.next == 0 {
+	switch s := d.s; {
+	case s.end == end, d.l.event.Step != names.AppendEntries, s.role == spec.Leader:
+	case s.held.term == s.term:
+		s.held.end = s.end
+	case s.held.next == 0:
 		s.held = heldEntries{term: s.term, end: s.end}
 	}
 }

@@ -219,9 +219,22 @@ func (d *decoder) passesSnapshot() {
 	if isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term {
 		c = d.localState()
 	}
+	if d.isAction() && d.precedesCommitOfLoad() {
+		if d.showsBareCommit(&c); d.loadsBeforeCommit(c, d.position(names.Applied)) {
+			return
+		}
+	}
 	if c.Has != 0 {
 		d.step(spec.Observe, c)
 	}
+}
+
+// precedesCommitOfLoad reports whether a follower's state machine is at the snapshot on its line, and its commit index is not.
+func (d *decoder) precedesCommitOfLoad() bool {
+	l, applied := d.l, d.position(names.Applied)
+	index, _ := d.keysOfSnapshot()
+	isAtSnapshot := index != names.NoKey && applied == d.position(index)
+	return isAtSnapshot && l.showsCommit() && applied > d.ownCommit() && l.role == spec.Follower && !d.endsSnapshotOtherwise(applied)
 }
 
 // receiveAnswerToSnapshot lets a leader count the copy that its snapshot has given a follower, unless that has refused it.
