@@ -161,8 +161,9 @@ func (r *stateReader) mayLoadSnapshot() bool {
 // showCreated takes a leader's new entry for the last one of a log of which the state shows only the end.
 func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	now, e, last := &r.a.After, &beside.Entries[0], r.s.created
-	if e.Index == 0 && r.role == spec.Leader {
-		e.Index = r.indexOfRequest()
+	isCommand := !r.requestsChange() && (!r.g.hasConfigs || r.g.namedChanges > 0) // otherwise it may be a change of the voters
+	if isCommand && hasCommand(*e) {
+		r.g.writes.noteRequest(e.Hash)
 	}
 	if r.role == spec.Follower && r.s.Role == spec.Follower && now.LastIndex == r.s.LastIndex { // it has created nothing
 		r.doubtForwarded(rec, *e)
@@ -185,7 +186,7 @@ func (r *stateReader) showCreated(rec *ingest.Record, beside *plain.Beside) {
 	switch {
 	case r.requestsChange():
 		e.Kind = spec.UnknownEntry
-	case !r.g.hasConfigs, r.g.namedChanges > 0: // otherwise it may be a change of the voters
+	case isCommand:
 		e.Kind = spec.Command
 	}
 	r.g.created.Note(*e, r.events.CommandBeside(rec, r.a, 0))

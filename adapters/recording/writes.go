@@ -2,6 +2,7 @@ package recording
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -11,39 +12,44 @@ import (
 
 // A state that has only the end of its log shows neither what its step has written, nor where that begins. The action beside it does.
 
-// writeHabits is how the lines of a group show their writes.
-type writeHabits struct {
-	precede     bool // the state on one has lacked its entries
-	omitEntries bool // one has had a single entry, and has left a gap before it
+// shownWrites is what the lines of a group have shown of those.
+type shownWrites struct {
+	precede     bool     // the state on one has lacked its entries
+	omitEntries bool     // one has had a single entry, and has left a gap before it
+	requested   []uint64 // the hashes of the latest commands of clients, which need not have had their places yet
 }
 
-// followsLastState reports whether the previous state of the server is from right before the write on this line.
-func (r *stateReader) followsLastState() bool {
-	return !r.g.writes.precede && !r.g.precedeSteps && !r.g.logsEarly && r.s.Has&spec.HasLastIndex != 0 && !r.s.isOutdated
-}
-
-// indexOfRequest returns the entry that a leader's ClientRequest has made, if only its state can show that. Otherwise it returns 0.
-// Without earlier events, nothing rules out that each line precedes its entry, and that the first one shows a no-op.
-func (r *stateReader) indexOfRequest() uint64 {
-	end := r.a.After.LastIndex
-	r.g.writes.precede = r.g.writes.precede || end == r.s.LastIndex
-	if end != r.s.LastIndex+1 || !r.g.followsEvents || !r.followsLastState() {
-		return 0
-	}
-	return end
+func (w *shownWrites) noteRequest(hash uint64) {
+	const remembered = 64
+	w.requested = append(w.requested[max(len(w.requested)+1-remembered, 0):], hash)
 }
 
 // showWritten gives a state the entries of its Append, if they end its log.
 func (r *stateReader) showWritten(rec *ingest.Record, beside *plain.Beside) {
-	now, habits, entries := &r.a.After, &r.g.writes, beside.Entries
+	now, shown, entries := &r.a.After, &r.g.writes, beside.Entries
 	last := &entries[len(entries)-1]
-	habits.precede = habits.precede || last.Index > now.LastIndex
+	shown.precede = shown.precede || last.Index > now.LastIndex
 	if last.Term = cmp.Or(last.Term, now.LastTerm); last.Index != now.LastIndex || last.Term != now.LastTerm {
 		return
 	}
-	habits.omitEntries = habits.omitEntries || !beside.IsBatch && last.Index > r.s.LastIndex+1
-	showsFirst := beside.IsBatch || !habits.omitEntries && hasCommand(*last) // a bare index is as often the end of a batch
-	beside.IsWholeStep = showsFirst && r.role == spec.Follower && r.followsLastState()
+	shown.omitEntries = shown.omitEntries || !beside.IsBatch && last.Index > r.s.LastIndex+1
+	showsFirst := beside.IsBatch || !shown.omitEntries && hasCommand(*last) // a bare index is as often the end of a batch
+	beside.IsWholeStep = showsFirst && r.role == spec.Follower && r.mustHaveShown(entries[0].Index-1)
 	r.compareSent(rec, entries)
+	for i, e := range entries {
+		entries[i].Kind = spec.UnknownEntry // a no-op may have any text
+		if slices.Contains(shown.requested, e.Hash) && !r.has(keyLog) && !r.g.mayBeChange(e) {
+			entries[i].Kind = spec.Command
+		}
+	}
 	hidden.SetBeside(r.a, beside)
+}
+
+// mustHaveShown reports whether the last state of the server must have had the entry that precedes a write. It need not if that state
+// is from before its own step, if a snapshot may have brought the entry, or if that is a no-op, which a list may leave out.
+func (r *stateReader) mustHaveShown(index uint64) bool {
+	g := r.g
+	isCurrent := !g.writes.precede && !g.precedeSteps && !g.logsEarly && !r.s.isOutdated
+	mayBeLoaded := index <= r.a.After.SnapshotIndex || index <= g.highestCommit && r.mayHaveSnapshot(index)
+	return isCurrent && !mayBeLoaded && g.created.At(index).Hash() != 0
 }

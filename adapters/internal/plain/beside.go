@@ -109,10 +109,11 @@ func (d *decoder) entryBeside() *Beside {
 // writeBeside returns the entries of an Append, or nil if it does not say where they are.
 func (d *decoder) writeBeside() *Beside {
 	l, entries := d.l, d.newEntries()
-	if entries == nil || !d.countsAsStates() || d.holds(conventions.IndexesFromZero) != d.holds(conventions.EndsFromZero) {
+	countsAlike := d.countsAsStates() && d.holds(conventions.IndexesFromZero) == d.holds(conventions.EndsFromZero)
+	endsBatch := !l.has(names.Entries) && l.has(names.FirstIndex) && l.number[names.FirstIndex] != l.number[names.Index]
+	if entries == nil || !countsAlike || endsBatch {
 		return nil
 	}
-	d.markCommands(entries)
 	return &Beside{Entries: entries, IsBatch: l.has(names.Entries)}
 }
 
@@ -162,18 +163,13 @@ func (d *decoder) requestBeside(kind spec.MessageType, from, to spec.ID) (spec.M
 		return spec.Message{Type: kind, Has: spec.MsgTerm, From: from, To: to, Term: d.messageTerm()}, nil
 	}
 	m, entries := d.request(kind, from, to)
-	d.markCommands(entries)
-	return m, entries
-}
-
-// markCommands says which entries of a line the state machine must get.
-func (d *decoder) markCommands(entries []spec.Entry) {
 	mayChangeVoters := strings.Contains(d.l.text(names.Entries), `"config"`)
 	for i, e := range entries {
 		if e.HasHash && e.Hash != entry.HashOfNoOps && !mayChangeVoters {
 			entries[i].Kind = spec.Command
 		}
 	}
+	return m, entries
 }
 
 // answerBeside returns the answer on the current line. It has no type unless the line shows its result and both its ends.

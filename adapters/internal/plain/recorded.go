@@ -138,6 +138,9 @@ func (d *decoder) followRecordedState() {
 			d.testOwnEntries()
 		}
 		d.testCreatedEntry()
+		if l.isAfterStep() && d.isAction() && l.has(names.Applied) && !restarts {
+			d.followApplied(was.applied)
+		}
 		return
 	}
 	conventions.NoteWholeState(&d.c.Recording)
