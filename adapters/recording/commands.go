@@ -60,11 +60,11 @@ func (r *stateReader) compareSent(rec *ingest.Record, entries []spec.Entry) {
 func (r *stateReader) compareApplied(rec *ingest.Record, beside *plain.Beside) {
 	g, e := r.g, beside.Entries[0]
 	g.appliesAsLogged = g.appliesAsLogged || r.isAsLogged(e)
-	followsEvents := g.followsEvents && !beside.MayBeReworded                                // those compare a text from the first
-	isChange := r.s.log.at(e.Index).Config != 0 || g.mayBeChange(spec.Entry{Index: e.Index}) // its command may only describe it
+	followsEvents := g.followsEvents && !beside.MayBeReworded                                 // those compare a text from the first
+	mayBeChange := isChange(r.s.log.at(e.Index)) || g.mayBeChange(spec.Entry{Index: e.Index}) // its command may only describe it
 	namesActions := g.followsEvents || conventions.NamesActions(&g.Recording)
 	wasCreated := (g.created.At(e.Index).Hash() != 0 || followsEvents) && !beside.HasOtherForm && namesActions
-	if beside.IsAsLogged = beside.IsAsLogged && !isChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
+	if beside.IsAsLogged = beside.IsAsLogged && !mayBeChange && (g.appliesAsLogged || wasCreated); !beside.IsAsLogged {
 		return
 	}
 	likeness := r.likenessOf(rec, 0, e)

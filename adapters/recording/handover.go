@@ -23,6 +23,7 @@ func (r *reader) followVoters(l *line) {
 		return
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
+	g.noteOwnVoters(l)
 	beginsChange := l.hasOnlyLabel("ChangeConfiguration") || hasConfigEntry(l.text(keyLog))
 	if !isAskedFor && !beginsChange && !r.hasOtherVoters(g, l.text(keyConfig)) {
 		return

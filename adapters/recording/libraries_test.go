@@ -87,7 +87,7 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// testdata/actions has runs of etcd-io/raft 3.7.0 and hashicorp/raft 1.8.0 with one line for each action. They are named likewise.
+// testdata/actions has runs of etcd-io/raft 3.7.0, hashicorp/raft 1.8.0 and willemt/raft at e428eeb, with one line for each action. They are named likewise.
 func TestActionsOfLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
 	require.NotEmpty(t, files)

@@ -38,7 +38,8 @@ func (r *stateReader) namesAction() bool {
 // isLabelledAsAction reports whether a state has the manual's key for an action, and one of its names.
 func (r *stateReader) isLabelledAsAction() bool {
 	label := r.onlyLabel()
-	return slices.Contains(r.ignored, "action") && r.eventOf(label).Certainty == names.Stated && label != "" && label[0] <= 'Z'
+	isDocumented := label != "" && label[0] <= 'Z' && r.eventOf(label).Certainty == names.Stated || slices.Contains(stepsOfChange, label)
+	return isDocumented && slices.Contains(r.ignored, "action")
 }
 
 // eventOf is [names.EventOf], which is slow, with a cache.
@@ -173,8 +174,12 @@ func (r *stateReader) isPreVote(m *spec.Message) bool {
 	return r.g.hasPreVotes
 }
 
-// trimSent removes the values from a leader's request that its state need not agree with.
+// trimSent removes what a state need not agree with from the message that it sends.
 func (r *stateReader) trimSent(m *spec.Message) {
+	acknowledgesNothing := m.Type == spec.AppendEntriesResponse && m.Has&spec.MsgMatch != 0 && m.Match == 0
+	if acknowledgesNothing && r.g.server(m.To).ledTerm < m.Term { // that is how etcd-io/raft tells a stale leader its term
+		*m = spec.Message{}
+	}
 	needsMatch := m.Type == spec.HeartbeatRequest                                // the states do not show what a follower has acknowledged
 	awaitsDisk := r.has(keyCommit) && r.a.After.CommitIndex < r.index(keyCommit) // see [stateReader.awaitOwnDisk]
 	if needsMatch || awaitsDisk {

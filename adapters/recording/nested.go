@@ -20,12 +20,10 @@ import (
 func (r *reader) surveyNested(head [][]byte, hasFlatEvent bool) {
 	r.mayBeNestedEvents, r.signs = true, ofEventKey.when(hasFlatEvent)
 	for _, text := range head {
-		if r.signs = r.signs.with(text); r.signs.areNative() {
-			break
-		}
+		r.signs = r.signs.with(text)
 	}
 	r.hasNestedEvents = r.signs.areEvents()
-	if r.hasNestedEvents || r.signs.areNative() || len(head) >= openingStates {
+	if r.hasNestedEvents || len(head) >= openingStates {
 		r.opening.undecided = 0
 	}
 }
@@ -43,7 +41,7 @@ func (r *reader) followNested(rec *ingest.Record) {
 	r.signs = r.signs.with(rec.Data)
 	isRecording := r.seen[ofState] && (r.wrapper != "after" || r.keepsStates) // otherwise those may be the initial states of events
 	switch {
-	case r.in.IsMember, isRecording, r.seen[ofEvent], r.seen[ofCall], r.signs.areNative():
+	case r.in.IsMember, isRecording, r.seen[ofEvent], r.seen[ofCall]:
 		o.undecided, o.actions = 0, nil
 	case !r.isWholeRun() || !bytes.Contains(rec.Data, []byte(`"action"`)):
 	case r.signs.areEvents():
@@ -91,7 +89,7 @@ func (r *reader) doubtNestedEvent(rec *ingest.Record, a *spec.Action, out *adapt
 // doubtNativeValue prevents a pass if a later event a has a value that its reader leaves out.
 func (r *reader) doubtNativeValue(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	mayHave := func(word string) bool { return bytes.Contains(rec.Data, []byte(word)) } // much faster than parsing
-	if r.signs&^ofSharedValue == ofUncastVote && mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
+	if r.signs&^(ofSharedValue|ofNativeRole) == ofUncastVote && mayHave(`"message"`) && gjson.GetBytes(rec.Data, "message.term").Exists() {
 		out.Mistakes = append(out.Mistakes, nativeAmongEvents)
 	}
 	if !mayHave("stateHash") && !mayHave("config") {

@@ -65,6 +65,7 @@ func (r *reader) survey(l *line, text []byte) {
 		o.hasExactTimeout, o.hasFollowerTimeout = o.hasExactTimeout || isExact, o.hasFollowerTimeout || !isExact && l.hasOwnTerm
 	}
 	lacksCandidate, precedesElection := o.followElections(l)
+	namesVote := l.hasOnlyLabel("HandleRequestVoteRequest") || l.hasOnlyLabel("VoteAccepted")
 	switch {
 	case len(o.lines) == openingStates:
 		*o = opening{}
@@ -73,7 +74,7 @@ func (r *reader) survey(l *line, text []byte) {
 	case o.hasDisks: // as events, a lagging disk would be accused
 	case r.keepsStates && l.isEvent && r.events.ContradictsAnswer(text):
 		o.hasContradiction = true
-	case o.isWholeRun && l.hasTermOfState() && !o.hasStayedFollower && l.hasOnlyLabel("HandleRequestVoteRequest") && r.events.LacksVote(text):
+	case o.isWholeRun && l.hasTermOfState() && !o.hasStayedFollower && namesVote && r.events.LacksVote(text):
 		o.hasContradiction = true
 	case (l.isAction || l.hasOwnTerm) && !l.isEvent && o.isWholeRun && (lacksCandidate || r.events.ContradictsAnswer(text)):
 		o.lacksEffect = true
@@ -88,9 +89,9 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 	o.hasStayedFollower = o.hasStayedFollower || staysFollower
 	raisesTerm := term > max(o.highestTerm, 1) // a cluster may start in term 1
 	delete(o.announced, server)
-	stepsDown := l.isAction && (l.hasOnlyLabel("UpdateTerm") || l.hasOnlyLabel("BecomeFollower"))
-	beginsTerm := stepsDown && term > o.highestTerm && !o.hasExactTimeout // a live input must not accuse it before its vote arrives
-	followsAnnouncer := beginsTerm && slices.Contains(slices.Collect(maps.Values(o.announced)), term)
+	beginsTerm := l.isAction && l.namesStepDown() && term > o.highestTerm // a live input must not accuse it before its vote arrives
+	votesInTerm := l.hasOnlyLabel("VoteAccepted") && term >= o.highestTerm
+	followsAnnouncer := (beginsTerm || votesInTerm) && !o.hasExactTimeout && slices.Contains(slices.Collect(maps.Values(o.announced)), term)
 	o.highestTerm = max(o.highestTerm, term)
 	next, isForAnnouncer := o.announced[l.text(keyVote)]
 	if staysFollower {

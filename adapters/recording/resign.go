@@ -2,7 +2,9 @@ package recording
 
 import (
 	"bytes"
+	"fmt"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -33,6 +35,27 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 		conventions.Refute(&r.g.Recording, "Resign of "+name, "appends or commits as Leader of that term")
 	}
 }
+
+var midStepDown = adapters.Outcome{Verdict: adapters.Ignored, Why: "a state from the middle of a step down"}
+
+// isMidStepDown reports whether a leader has only the new term of its step down yet. As a mere state, it would win that term. Its next
+// state ends the doubt, since that has either another role or the win.
+func (r *stateReader) isMidStepDown(line spec.Ref) bool {
+	s, term := r.s, r.numbers[keyTerm]
+	if s.isSteppingDown {
+		s.isSteppingDown = false
+		conventions.Settle(&r.g.Recording, r.aboutStepDown())
+		return false
+	}
+	s.isSteppingDown = r.role == spec.Leader && s.Role == spec.Leader && term > s.CurrentTerm && r.g.WholeRun && r.namesStepDown()
+	if s.isSteppingDown {
+		r.raise(r.aboutStepDown(), line, fmt.Sprintf("%s is still Leader in term %d, which it has not won; if this state is from the middle of its %s, write it after",
+			r.g.NameOf(r.a.Server), term, r.onlyLabel()))
+	}
+	return s.isSteppingDown
+}
+
+func (r *stateReader) aboutStepDown() string { return "step down of " + r.g.NameOf(r.a.Server) }
 
 // followRoles takes the actions that depend on a role which no state shows any more, or none at all.
 func (r *stateReader) followRoles(rec *ingest.Record) {

@@ -64,7 +64,7 @@ func (p *parser) needsEvents(object gjson.Result) bool {
 		return !isNested(object) && slices.ContainsFunc(p.leaves, leaf.isOnlyOfEvents)
 	case ofState:
 		p.hasOwnEnd = object.Get("ownLastIndex").Exists()
-		mayHaveEntry := names.CountKeys(object, "index", "entries", "command") > 0
+		mayHaveEntry := names.CountKeys(object, "index", "entry", "entries", "command") > 0
 		mayBeAction := p.paths[keyTerm] == "currentTerm" || (p.prefersState || object.Get("action").Exists()) && mayHaveEntry
 		if !mayBeAction && !slices.ContainsFunc(p.leaves, leaf.mayHoldMessage) {
 			return false

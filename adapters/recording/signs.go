@@ -30,9 +30,10 @@ func hasSignOfEvent(line gjson.Result) bool {
 	return hasOtherMessage || isOtherAction
 }
 
-// hasFlatRequest reports whether a line is a ClientRequest with its entry beside the action. The native format would read none of those.
-func hasFlatRequest(line gjson.Result) bool {
-	return line.Get("action").Str == "ClientRequest" && line.Get("after").IsObject() && line.Get("command").Exists() && !line.Get("entry").Exists()
+// writesAsEvent reports whether a line is an Append, or a ClientRequest with its command beside the action. The native format would miss those entries.
+func writesAsEvent(line gjson.Result) bool {
+	action := line.Get("action").Str
+	return action == "Append" || action == "ClientRequest" && line.Get("command").Exists() && !line.Get("entry").Exists()
 }
 
 // hidesRequest reports whether a line is a handler without its message, which a native whole run would show.
@@ -61,7 +62,7 @@ func castsNoVote(line gjson.Result) bool {
 }
 
 // signs are what the first lines have shown of the two forms.
-type signs uint8
+type signs uint16
 
 const (
 	ofNativeValue   signs = 1 << iota // see [nativePath]
@@ -71,29 +72,36 @@ const (
 	ofHiddenRequest
 	ofUncastVote
 	ofSharedValue // which the reader of events takes too, but is typical of native actions
-	ofFlatRequest
+	ofRefusedForm // the native format would refuse its writes, or all its roles
+	ofNativeRole
 )
 
 // wordsOfSigns are those of which a line needs one to matter after a native message. To parse all would slow short traces by a fifth.
-var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm", "ClientRequest"}
+var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm", "ClientRequest", `"Append"`}
 
 // with adds the signs on a line.
 func (s signs) with(text []byte) signs {
 	mentions := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	if s.has(ofNativeMessage) && !slices.ContainsFunc(wordsOfSigns, mentions) {
+	switch {
+	case s.areNative():
+		return s | ofRefusedForm.when(mentions(`"Append"`) && gjson.GetBytes(text, "action").Str == "Append")
+	case s.has(ofNativeMessage) && !slices.ContainsFunc(wordsOfSigns, mentions):
 		return s
 	}
 	line := gjson.ParseBytes(text)
 	s |= ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists())
 	hasHash := line.Get("stateHash").Exists()
 	isHashRead := hasHash && line.Get("action").Str == "Apply" && !s.has(ofEventKey) // the other reader could not compare with it
+	mayBeNative := s.has(ofNativeMessage) || line.Get("after").IsObject()
+	hasOtherRole := names.HasRoleOfEvent(line)
 	changesVoters := line.Get("action").Str == "ChangeConfiguration"
 	return s | ofNativeValue.when(nativePath(line, changesVoters) != "" || isHashRead) |
 		ofSharedValue.when(hasHash || line.Get(pathOfNestedVoters).Exists()) |
 		ofNativeMessage.when(line.Get("message.term").Exists()) |
 		ofProfile.when(line.Get("profile").Exists()) |
 		ofHiddenRequest.when(hidesRequest(line)) |
-		ofFlatRequest.when(hasFlatRequest(line)) |
+		ofRefusedForm.when(mayBeNative && writesAsEvent(line) || hasOtherRole && !s.has(ofNativeRole)) |
+		ofNativeRole.when(!hasOtherRole && line.Get("after.role").Exists()) |
 		ofUncastVote.when(castsNoVote(line))
 }
 
@@ -106,14 +114,14 @@ func (s signs) when(isShown bool) signs {
 
 func (s signs) has(all signs) bool { return s&all == all }
 
-// areNative reports whether no further line can make events of these.
+// areNative reports whether only an Append can still make events of these.
 func (s signs) areNative() bool {
 	fitsWell := s&(ofNativeValue|ofEventKey|ofHiddenRequest) == ofNativeValue || s.has(ofNativeMessage) && s&(ofNativeValue|ofProfile) != 0
-	return fitsWell && !s.has(ofFlatRequest)
+	return fitsWell && !s.has(ofRefusedForm)
 }
 
 func (s signs) areEvents() bool {
 	fitsBadly := s.has(ofHiddenRequest) || s.has(ofUncastVote) && !s.has(ofProfile) // as native actions, they would be accused
 	isTypical := s.has(ofNativeMessage | ofSharedValue)                             // of native actions, so one stray line does not decide
-	return s.has(ofFlatRequest) || !s.areNative() && !isTypical && (s.has(ofEventKey) || fitsBadly && !s.has(ofNativeMessage))
+	return s.has(ofRefusedForm) || !s.areNative() && !isTypical && (s.has(ofEventKey) || fitsBadly && !s.has(ofNativeMessage))
 }

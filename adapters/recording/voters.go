@@ -23,20 +23,29 @@ func (r *stateReader) followNamedChange() {
 	}
 }
 
-// placeVoters finds out whether "config" is a variable of the servers. If only ChangeConfiguration has it, it is the argument of that
-// action, as in the native format. The states then hide their voters.
+// placeVoters finds out whether "config" is a variable of the servers. If only the steps of a change have it, it is their argument, as in
+// the native format. The states then hide their voters.
 func (r *stateReader) placeVoters() {
-	g, isChange := r.g, r.hasOnlyLabel("ChangeConfiguration")
+	g := r.g
+	g.noteOwnVoters(r.line)
 	switch {
-	case r.has(keyConfig) && !isChange:
-		g.hasOwnVoters = true
 	case g.hasOwnVoters:
-	case !r.has(keyConfig) && r.s.filled.has(keyConfig):
+	case r.has(keyConfig):
+		isUnapplied := g.Profile.ConfigOnApply && r.hasOnlyLabel("ChangeConfiguration") && r.hasOtherVoters(g, r.text(keyConfig))
+		if r.mistakes.Reset(); g.hidesVoters || isUnapplied && !g.hasConfigs {
+			r.line = r.without(keyConfig.bit())
+		}
+	case r.s.filled.has(keyConfig):
 		r.s.filled, g.hasConfigs = r.s.filled&^keyConfig.bit(), false
 		g.noteVoterChange()
-	case isChange && g.hidesVoters:
-		r.line = r.without(keyConfig.bit())
 	}
+}
+
+// stepsOfChange are the actions that may have the voters of an entry.
+var stepsOfChange = []string{"ChangeConfiguration", "Append", "Apply", "ApplyConfiguration"}
+
+func (g *group) noteOwnVoters(l *line) {
+	g.hasOwnVoters = g.hasOwnVoters || l.has(keyConfig) && !slices.Contains(stepsOfChange, l.onlyLabel())
 }
 
 // hasNewVoters reports whether a state has other voters than the last one of its server, and no entry of its log has those.
@@ -53,12 +62,14 @@ func (r *stateReader) appendsChange() bool {
 		return false
 	}
 	mayLeaveJoint := r.g.namedChanges > 0 && len(r.g.hiddenChanges) > 0 && !r.hasOnlyLabel("ClientRequest") // no client asks for that entry
-	return r.hasOnlyLabel("ChangeConfiguration") || mayLeaveJoint || r.hasNewVoters()
+	isCommand := r.hasOnlyLabel("ClientRequest") && slices.ContainsFunc(r.s.log.entries, isChange)          // that log would show a change
+	return r.hasOnlyLabel("ChangeConfiguration") || mayLeaveJoint || r.hasNewVoters() && !isCommand
 }
+
+func isChange(e spec.Entry) bool { return e.Config != 0 }
 
 // hidesChange reports whether a line may apply a change of the voters, and its log does not say which entry that is.
 func (r *stateReader) hidesChange() bool {
-	isChange := func(e spec.Entry) bool { return e.Config != 0 }
 	isOnlyNamed := r.hasOnlyLabel("ChangeConfiguration") && !slices.ContainsFunc(r.s.log.entries, isChange)
 	return (isOnlyNamed || r.hasNewVoters()) && !r.appendsChange()
 }
@@ -123,7 +134,10 @@ func (g *group) mayBeChange(e spec.Entry) bool {
 func (r *stateReader) precedesVoters() bool {
 	now := &r.a.After
 	isNew := now.AppliedIndex > r.s.AppliedIndex && now.AppliedIndex <= now.CommitIndex
-	setsOwnVoters := func(e spec.Entry) bool { return e.Index >= now.AppliedIndex && e.Config == now.Config }
+	setsOwnVoters := func(e spec.Entry) bool {
+		isInForce := e.Index == now.AppliedIndex || e.Index > now.AppliedIndex && !r.g.Profile.ConfigOnApply
+		return isInForce && e.Config == now.Config
+	}
 	if !r.has(keyLog) { // then only the line of its ChangeConfiguration has shown that entry
 		return isNew && r.g.mayBeChange(spec.Entry{Index: now.AppliedIndex}) && r.g.Profile.ConfigOnApply && now.Config == r.s.Config
 	}

@@ -34,7 +34,7 @@ func (r *stateReader) showWritten(rec *ingest.Record, beside *plain.Beside) {
 	}
 	shown.omitEntries = shown.omitEntries || !beside.IsBatch && last.Index > r.s.LastIndex+1
 	showsFirst := beside.IsBatch || !shown.omitEntries && hasCommand(*last) // a bare index is as often the end of a batch
-	beside.IsWholeStep = showsFirst && r.role == spec.Follower && r.mustHaveShown(entries[0].Index-1)
+	beside.IsWholeStep = showsFirst && r.role == spec.Follower && r.mustHaveShown(spec.Entry{Index: entries[0].Index - 1, Term: entries[0].Term})
 	r.compareSent(rec, entries)
 	for i, e := range entries {
 		entries[i].Kind = spec.UnknownEntry // a no-op may have any text
@@ -46,10 +46,10 @@ func (r *stateReader) showWritten(rec *ingest.Record, beside *plain.Beside) {
 }
 
 // mustHaveShown reports whether the last state of the server must have had the entry that precedes a write. It need not if that state
-// is from before its own step, if a snapshot may have brought the entry, or if that is a no-op, which a list may leave out.
-func (r *stateReader) mustHaveShown(index uint64) bool {
-	g := r.g
+// is from before its own step, if a snapshot may have brought the entry, or if no request of the same term has made it: a list may leave out a no-op.
+func (r *stateReader) mustHaveShown(prev spec.Entry) bool {
+	g, index := r.g, prev.Index
 	isCurrent := !g.writes.precede && !g.precedeSteps && !g.logsEarly && !r.s.isOutdated
 	mayBeLoaded := index <= r.a.After.SnapshotIndex || index <= g.highestCommit && r.mayHaveSnapshot(index)
-	return isCurrent && !mayBeLoaded && g.created.At(index).Hash() != 0
+	return isCurrent && !mayBeLoaded && g.created.Of(prev).Hash() != 0
 }

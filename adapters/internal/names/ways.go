@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // An author may record both the states of the servers and their calls into one file. This file tells the two apart.
@@ -54,6 +56,12 @@ func IsHeader(line gjson.Result) bool {
 // HasKeysOfState reports whether a line has the documented keys for a server, its role, its term and its commit index.
 func HasKeysOfState(line gjson.Result) bool {
 	return CountKeys(line, "server", "role", "term", "commitindex") >= 4
+}
+
+// HasRoleOfEvent reports whether a line has a role under "after" in lower case, which the native format refuses.
+func HasRoleOfEvent(line gjson.Result) bool {
+	role := line.Get("after.role").Str
+	return role == strings.ToLower(role) && RoleOf(role) != spec.UnknownRole
 }
 
 // ShowsDisk reports whether an object has a role, and what its server has stored. Only the reader of states knows that key.

@@ -89,7 +89,7 @@ func (d *decoder) entryBeside() *Beside {
 	if step == spec.ClientRequest { // the state machine may get its commands in another form
 		usual = &d.contents.logForm
 	}
-	if l.paths[names.Command] == "command" { // other keys, such as "op", may be a logger's
+	if l.hasDocumentedCommand() { // other keys, such as "op", may be a logger's
 		e = d.entryOn(l, usual)
 	}
 	beside := &Beside{Step: uint8(step), IsAsLogged: e.HasHash && e.Hash == d.hashAsState(l)}
@@ -104,6 +104,10 @@ func (d *decoder) entryBeside() *Beside {
 	beside.IsBatch = l.isBatch()
 	beside.FirstApplied, beside.StatesFirst = d.firstApplied(e.Index)
 	return beside
+}
+
+func (l *line) hasDocumentedCommand() bool {
+	return l.paths[names.Command] == "command" || l.paths[names.Command] == "entry.command"
 }
 
 // writeBeside returns the entries of an Append, or nil if it does not say where they are.

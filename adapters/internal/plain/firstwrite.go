@@ -67,14 +67,17 @@ func (s *server) mayHaveAccepted() bool {
 	return s.writes.term != 0 || s.hasOpenRequest() && !s.mustRefuse()
 }
 
-// mustRefuse reports whether the last log that s has shown fails the consistency check of its open request.
-func (s *server) mustRefuse() bool {
+// mustRefuse reports whether s has such a request, and [server.lacksPrev].
+func (s *server) mustRefuse() bool { return s.hasOpenRequest() && s.lacksPrev() }
+
+// lacksPrev reports whether the last log that s has shown fails the consistency check of its last request.
+func (s *server) lacksPrev() bool {
 	prev := spec.Entry{Index: s.request.LogIndex, Term: s.request.LogTerm}
 	log := spec.State{LastIndex: s.end, LastTerm: s.endTerm}
 	if own, isListed := s.entryAt(prev.Index); isListed {
 		log = spec.State{LastIndex: own.Index, LastTerm: own.Term}
 	}
-	return s.hasOpenRequest() && lacks(log, prev)
+	return lacks(log, prev)
 }
 
 // confirmFirstWrite takes the next request m of a server. It explains that write if it has the entry, and the last request has got no yes.

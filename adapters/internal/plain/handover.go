@@ -29,7 +29,7 @@ func (d *decoder) Commands(group string) Commands {
 
 // hasCommandBesideVoters reports whether a line has the keys of both, as the reader of states takes them.
 func (l *line) hasCommandBesideVoters() bool {
-	return l.configPath != "" && l.paths[names.Command] == "command" && l.hasCommand()
+	return l.configPath != "" && l.hasDocumentedCommand() && l.hasCommand()
 }
 
 // keepCreated takes the entry e of a ClientRequest. A whole log knows better how that is written.

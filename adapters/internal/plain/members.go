@@ -113,7 +113,7 @@ type Heads struct {
 	StatesAreEvents bool       // in any file
 	NeedStates      bool       // one has a value that events would lose
 	StatesAreLoose  bool       // the reader of states has had a line that is an event by its keys, as with its state under "after"
-	NestedSigns     uint8      // by which package recording decides the next field
+	NestedSigns     uint16     // by which package recording decides the next field
 	NestedAreEvents spec.Truth // once all files so far have been seen
 
 	signs   signs // of pre-votes without a mark

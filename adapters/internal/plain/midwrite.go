@@ -16,7 +16,8 @@ import (
 func (d *decoder) withholdsWrite() bool {
 	l, s := d.l, d.s
 	changesDisk := l.event.Step == names.Truncate || l.event.Step == names.Persist
-	followsRequest := s.request.Entries > 0 // the machine has had that
+	dropsPrev := s.lacksPrev() && d.showsLogEnd() && d.endOnLine()+1 == s.request.LogIndex
+	followsRequest := s.request.Entries > 0 || dropsPrev // the machine has had that
 	if !changesDisk || !d.isAction() || s.hasStopped || followsRequest {
 		return false
 	}

@@ -179,7 +179,9 @@ func (d *decoder) restart(c spec.State) {
 	d.restartRewrite(c)
 	d.step(spec.Restart, c)
 	d.forgetCopy()
-	s.restart(d.guesses)
+	if s.restart(d.guesses); d.startsEmpty(c) {
+		d.add(spec.Observe).After, s.loadable.hidesStart = spec.State{Has: spec.HasApplied}, false
+	}
 	if has(&c, spec.HasCommit) { // for more than it has loaded, it needs another request
 		s.told.commit, s.told.allowed = min(s.told.commit, c.CommitIndex), min(s.told.allowed, c.CommitIndex)
 	}
@@ -187,6 +189,13 @@ func (d *decoder) restart(c spec.State) {
 		d.doubtKey(l.keyOfCommit())
 		d.step(spec.Observe, shown)
 	}
+}
+
+// startsEmpty reports whether the state c of a Restart is the initial one, so that no state machine on disk can have applied anything.
+func (d *decoder) startsEmpty(c spec.State) bool {
+	l := d.l
+	hasData := max(c.LastIndex, l.number[names.Applied], l.number[names.SnapshotIndex], d.c.Profile.BootstrapTerm) > 0
+	return d.isAction() && has(&c, spec.HasTerm) && c.CurrentTerm == 0 && !d.s.hasLeftTerm0 && !hasData && d.knowsOrder()
 }
 
 // restart forgets the volatile state of s.

@@ -205,10 +205,14 @@ func (d *decoder) passesSnapshot() {
 		reach = d.reachOfSnapshot()
 	}
 	d.compacts(reach)
-	d.allowLoading()
-	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
+	if c := d.localState(); installs && d.isAction() && c.Role == spec.Follower && c.LastIndex == d.position(names.Index) && c.LastIndex > d.s.end {
+		d.takesEntries(c, nil) // the snapshot is its whole log
+	} else {
+		d.allowLoading()
+	}
+	d.s.writes.snapshotIn = max(d.s.term, d.messageTerm())
 	if l.event.Receives && !l.event.Response || installs {
 		d.noteOfferedSnapshot()
 	}

@@ -125,6 +125,10 @@ func findConfig(line gjson.Result) string {
 	return ""
 }
 
+func (l *line) isVotersOfChange(path string) bool {
+	return path == l.configPath && l.event.Step == names.Reconfigure
+}
+
 // testConfig doubts an action that shows other voters than the declared ones, although no line has changed them.
 func (d *decoder) testConfig() {
 	l, declared := d.l, d.c.ConfigOf(d.c.Voters)
