@@ -133,6 +133,10 @@ func (m *Merge) readinessOf(s *stream) readiness {
 		return lacksCause
 	case role == spec.Leader && now.commit > s.standing.commit:
 		r = needsMajority
+	case role == spec.Follower && copiesEntries(first) && now.term > c.leader.term:
+		return lacksCause
+	case role == spec.Follower && copiesEntries(first): // its leader may have them without a line, so it only yields to what is ready
+		r = mayLackSend
 	}
 	for a := first; a != nil; a = a.Then {
 		if candidate := m.peer(s, a, a.After.VotedFor); candidate != nil && candidate.standing.term < a.After.CurrentTerm {
@@ -143,6 +147,11 @@ func (m *Merge) readinessOf(s *stream) readiness {
 		}
 	}
 	return r
+}
+
+// copiesEntries reports whether a line begins with a write, and hides the end of the log.
+func copiesEntries(a *spec.Action) bool {
+	return a.Kind == spec.Observe && len(a.Entries) > 0 && a.Entries[0].Index != 0 && a.After.Has&spec.HasLastIndex == 0
 }
 
 // lacksLeader reports whether a follower takes an entry or a commit index that the leader of its term has yet to show.

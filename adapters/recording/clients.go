@@ -96,7 +96,10 @@ func (r *stateReader) committedInLog() uint64 {
 	if r.eventOf(r.onlyLabel()).Step == names.InstallSnapshot && now.CommitIndex <= r.s.CommitIndex { // its state may precede that step
 		reach = spec.Any
 	}
-	return max(min(r.g.highestCommit, reach), now.CommitIndex)
+	if !r.g.Apart { // otherwise the commit of its leader may come later
+		reach = min(reach, r.g.highestCommit)
+	}
+	return max(reach, now.CommitIndex)
 }
 
 // beginApplies takes the first line of a server. A newcomer with entries may have got its data from a backup.

@@ -177,7 +177,7 @@ func (r *stateReader) isPreVote(m *spec.Message) bool {
 // trimSent removes what a state need not agree with from the message that it sends.
 func (r *stateReader) trimSent(m *spec.Message) {
 	acknowledgesNothing := m.Type == spec.AppendEntriesResponse && m.Has&spec.MsgMatch != 0 && m.Match == 0
-	if acknowledgesNothing && r.g.server(m.To).ledTerm < m.Term { // that is how etcd-io/raft tells a stale leader its term
+	if acknowledgesNothing && m.Term == r.a.After.CurrentTerm && r.g.server(m.To).ledTerm < m.Term { // that is how etcd-io/raft tells a stale leader its term
 		*m = spec.Message{}
 	}
 	needsMatch := m.Type == spec.HeartbeatRequest                                // the states do not show what a follower has acknowledged

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
@@ -36,8 +35,6 @@ func (r *stateReader) followResign(rec *ingest.Record) {
 	}
 }
 
-var midStepDown = adapters.Outcome{Verdict: adapters.Ignored, Why: "a state from the middle of a step down"}
-
 // isMidStepDown reports whether a leader has only the new term of its step down yet. As a mere state, it would win that term. Its next
 // state ends the doubt, since that has either another role or the win.
 func (r *stateReader) isMidStepDown(line spec.Ref) bool {
@@ -47,7 +44,8 @@ func (r *stateReader) isMidStepDown(line spec.Ref) bool {
 		conventions.Settle(&r.g.Recording, r.aboutStepDown())
 		return false
 	}
-	s.isSteppingDown = r.role == spec.Leader && s.Role == spec.Leader && term > s.CurrentTerm && r.g.WholeRun && r.namesStepDown()
+	hasOnlyTerm := term > s.CurrentTerm && r.index(keyCommit) == s.CommitIndex
+	s.isSteppingDown = r.role == spec.Leader && s.Role == spec.Leader && hasOnlyTerm && r.g.WholeRun && r.namesStepDown()
 	if s.isSteppingDown {
 		r.raise(r.aboutStepDown(), line, fmt.Sprintf("%s is still Leader in term %d, which it has not won; if this state is from the middle of its %s, write it after",
 			r.g.NameOf(r.a.Server), term, r.onlyLabel()))

@@ -207,8 +207,10 @@ func (d *decoder) passesSnapshot() {
 	d.compacts(reach)
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
-	if c := d.localState(); installs && d.isAction() && c.Role == spec.Follower && c.LastIndex == d.position(names.Index) && c.LastIndex > d.s.end {
-		d.takesEntries(c, nil) // the snapshot is its whole log
+	c := d.localState()
+	isWholeLog := installs && d.isAction() && c.Role == spec.Follower && c.LastIndex == d.position(names.Index) && c.LastIndex > d.s.end
+	if isWholeLog {
+		d.takesEntries(c, nil)
 	} else {
 		d.allowLoading()
 	}
@@ -219,16 +221,14 @@ func (d *decoder) passesSnapshot() {
 	if l.event.Receives && l.event.Response {
 		d.receiveAnswerToSnapshot()
 	}
-	c := d.state()
-	if isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term {
-		c = d.localState()
+	if showsSnapshot := isLocal && l.has(names.SnapshotIndex) && l.number[names.Term] == d.s.term; !showsSnapshot && !isWholeLog {
+		c = d.state()
 	}
-	if d.isAction() && d.precedesCommitOfLoad() {
-		if d.showsBareCommit(&c); d.loadsBeforeCommit(c, d.position(names.Applied)) {
-			return
-		}
+	precedesCommit := d.isAction() && d.precedesCommitOfLoad()
+	if precedesCommit || d.isRecorded() {
+		d.showsBareCommit(&c)
 	}
-	if c.Has != 0 {
+	if isLoaded := precedesCommit && d.loadsBeforeCommit(c, d.position(names.Applied)); !isLoaded && c.Has != 0 {
 		d.step(spec.Observe, c)
 	}
 }
