@@ -282,8 +282,7 @@ func (d *decoder) followSnapshot(was recordedState) {
 	l := d.l
 	now := spec.Entry{Index: d.position(names.SnapshotIndex), Term: l.termOfOwnSnapshot()}
 	d.s.recorded.snapshot = now
-	keepsEntries := now.Index > was.snapshot.Index && now.Index <= d.ownCommit() && len(d.s.log) > 0 && d.s.log[0].Index == now.Index+1 // they must follow it
-	isLoaded := l.event.Step == names.InstallSnapshot && !keepsEntries || l.event.Step.Topic() == names.OfProcess || now.Index == d.s.loadable.beforeCommit
+	isLoaded := l.event.Step == names.InstallSnapshot || l.event.Step.Topic() == names.OfProcess || now.Index == d.s.loadable.beforeCommit
 	hasNoSender := was.leads && d.s.recorded.leads || l.event.Step == names.Snapshot && d.c.Counted && d.c.WholeRun && now.Index > d.shared().committed
 	if now != was.snapshot && (now.Index <= was.end || hasNoSender) && !isLoaded {
 		d.addRecordedSnapshot(now)
