@@ -30,12 +30,6 @@ func hasSignOfEvent(line gjson.Result) bool {
 	return hasOtherMessage || isOtherAction
 }
 
-// writesAsEvent reports whether a line is an Append, or a ClientRequest with its command beside the action. The native format would miss those entries.
-func writesAsEvent(line gjson.Result) bool {
-	action := line.Get("action").Str
-	return action == "Append" || action == "ClientRequest" && line.Get("command").Exists() && !line.Get("entry").Exists()
-}
-
 // hidesRequest reports whether a line is a handler without its message, which a native whole run would show.
 func hidesRequest(line gjson.Result) bool {
 	return line.Get("action").Str == "HandleRequestVoteRequest" && line.Get("after").IsObject() && !line.Get("message").Exists()
@@ -72,21 +66,19 @@ const (
 	ofHiddenRequest
 	ofUncastVote
 	ofSharedValue // which the reader of events takes too, but is typical of native actions
-	ofRefusedForm // the native format would refuse its writes, or all its roles
+	ofRefusedForm // an Append, or roles in lower case from the first; the native format has neither
 	ofNativeRole
 )
 
 // wordsOfSigns are those of which a line needs one to matter after a native message. To parse all would slow short traces by a fifth.
-var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm", "ClientRequest", `"Append"`}
+var wordsOfSigns = []string{"stateHash", "config", `"log"`, "UpdateTerm", "VoteAccepted", "messageTerm", "mterm"}
 
 // with adds the signs on a line.
 func (s signs) with(text []byte) signs {
 	mentions := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	switch {
-	case s.areNative():
-		return s | ofRefusedForm.when(mentions(`"Append"`) && gjson.GetBytes(text, "action").Str == "Append")
-	case s.has(ofNativeMessage) && !slices.ContainsFunc(wordsOfSigns, mentions):
-		return s
+	isAppend := mentions(`"Append"`) && gjson.GetBytes(text, "action").Str == "Append"
+	if s.areNative() || s.has(ofNativeMessage) && !slices.ContainsFunc(wordsOfSigns, mentions) {
+		return s | ofRefusedForm.when(isAppend)
 	}
 	line := gjson.ParseBytes(text)
 	s |= ofEventKey.when(isNestedEvent(line) || line.Get("after.log").Exists())
@@ -100,7 +92,7 @@ func (s signs) with(text []byte) signs {
 		ofNativeMessage.when(line.Get("message.term").Exists()) |
 		ofProfile.when(line.Get("profile").Exists()) |
 		ofHiddenRequest.when(hidesRequest(line)) |
-		ofRefusedForm.when(mayBeNative && writesAsEvent(line) || hasOtherRole && !s.has(ofNativeRole)) |
+		ofRefusedForm.when(mayBeNative && isAppend || hasOtherRole && !s.has(ofNativeRole)) |
 		ofNativeRole.when(!hasOtherRole && line.Get("after.role").Exists()) |
 		ofUncastVote.when(castsNoVote(line))
 }
