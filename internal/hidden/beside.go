@@ -5,15 +5,15 @@ type Beside[Message, Entry any] struct {
 	Received, Sent Message // the type of either may be none
 	Arrived        Message // like Received, also if the line of its send may be missing
 	MayPrecedeSend bool    // the state may be from before the step, so that it says nothing about Sent
-	IsWholeStep    bool    // the previous state of the server is from before Received, and this one has all its effects
+	IsWholeStep    bool    // the previous state of the server is from before Received or the Append, and this one has all its effects
 
-	Entries []Entry // those of a request that is sent, or the one of Step
+	Entries []Entry // those of a request that is sent or of an Append, or the one of Step
 	Step    uint8   // the spec.Kind of a step that is about one entry, such as Apply; otherwise 0
 
 	LeastApplied, Applied uint64 // before an Apply, the last index of the state machine has been between these
 	FirstApplied          uint64 // where that step begins
 	StatesFirst           bool   // its line has that index
-	IsBatch               bool   // its line says that it is one
+	IsBatch               bool   // its line says that it is one; an Append does so by a list
 	IsAsLogged            bool   // its command can be compared with that in a log
 	MayBeReworded         bool   // but may differ only in its form
 	HasOtherForm          bool   // it has another JSON type than the command of a ClientRequest
