@@ -16,9 +16,11 @@ import (
 func (d *decoder) withholdsWrite() bool {
 	l, s := d.l, d.s
 	changesDisk := l.event.Step == names.Truncate || l.event.Step == names.Persist
+	if !changesDisk || !d.isAction() || s.hasStopped {
+		return false
+	}
 	dropsPrev := s.lacksPrev() && d.showsLogEnd() && d.endOnLine()+1 == s.request.LogIndex
-	followsRequest := s.request.Entries > 0 || dropsPrev // the machine has had that
-	if !changesDisk || !d.isAction() || s.hasStopped || followsRequest {
+	if s.request.Entries > 0 || dropsPrev { // the machine has had that request
 		return false
 	}
 	if !d.holds(conventions.Requests) { // the machine infers the request
