@@ -45,7 +45,8 @@ func (r *stateReader) isMidStepDown(line spec.Ref) bool {
 		return false
 	}
 	hasOnlyTerm := term > s.CurrentTerm && r.index(keyCommit) == s.CommitIndex
-	s.isSteppingDown = r.role == spec.Leader && s.Role == spec.Leader && hasOnlyTerm && r.g.WholeRun && r.namesStepDown() && r.line.wrapper != "after"
+	staysLeader := r.role == spec.Leader && s.Role == spec.Leader
+	s.isSteppingDown = staysLeader && hasOnlyTerm && r.g.WholeRun && r.namesStepDown() && r.line.wrapper != "after"
 	if s.isSteppingDown {
 		r.raise(r.aboutStepDown(), line, fmt.Sprintf("%s is still Leader in term %d, which it has not won; if this state is from the middle of its %s, write it after",
 			r.g.NameOf(r.a.Server), term, r.onlyLabel()))
