@@ -86,7 +86,12 @@ func (r *stateReader) readEntryOfAction(rec *ingest.Record) {
 
 // allowUnshownApplies lets the step of a line move the state machine over what is committed.
 func (r *stateReader) allowUnshownApplies() {
-	r.s.applies.unshown = max(r.s.applies.unshown, r.committedInLog())
+	seen := &r.s.applies
+	if reach := r.committedInLog(); reach == spec.Any { // the next Apply shows how far
+		seen.unnamed = reach
+	} else {
+		seen.unshown = max(seen.unshown, reach)
+	}
 }
 
 // committedInLog returns how far the log of a server may be committed after the step of its line.
