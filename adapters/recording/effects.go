@@ -50,7 +50,8 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 		r.g.timingOf(answer.action).isOnLine = true // so the line of that answer cannot precede its effect
 	}
 	if beside.Received.Type != spec.NoMessage {
-		followsStep := r.g.timingOf(acknowledges).isOnLine || r.line.wrapper == "after" && beside.Sent.Success
+		hasShownWrite := r.g.timingOf(acknowledges).isOnLine || r.g.wereEvents && conventions.LogsFollowWrites(&r.g.Recording)
+		followsStep := hasShownWrite || r.line.wrapper == "after" && beside.Sent.Success
 		beside.IsWholeStep = followsStep && !r.g.logsEarly && !wasOwed && r.s.Has != 0
 	}
 	want := r.effectOfLine(beside)

@@ -142,7 +142,12 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 			term = ownTerm
 		}
 		request, _ := d.requestBeside(x.request, asker, self)
-		return &Beside{Received: request, Sent: d.answerBeside(x, self, asker, cmp.Or(l.number[names.ReplyTerm], term))}
+		answer := d.answerBeside(x, self, asker, cmp.Or(l.number[names.ReplyTerm], term))
+		hidesOwnTerm := l.has(names.ReplyTerm) && answer.Term < ownTerm // so its yes is for the whole request
+		if hidesOwnTerm && answer.Type == spec.AppendEntriesResponse && !l.has(names.Match) {
+			answer.Has, answer.Match = answer.Has|spec.MsgMatch, request.LogIndex+request.Entries
+		}
+		return &Beside{Received: request, Sent: answer}
 	case e.Sends, asksByItsKeys:
 		request, entries := d.requestBeside(x.request, self, cmp.Or(answerer, self)) // a broadcast names its sender as the receiver
 		return &Beside{Sent: request, Entries: slices.Clone(entries)}

@@ -49,7 +49,7 @@ func (d *decoder) followHandler() (isWithin bool) {
 	}
 	isRequest := l.event.Step == names.RequestVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat
 	switch {
-	case isRequest && l.event.Receives && !l.event.Response:
+	case isRequest && l.event.Receives && !l.event.Response, l.namesStepOfSpec(): // VoteAccepted handles a request too
 		d.enterHandler()
 	case h.isSet && l.stepsDown() && !l.event.Resigns:
 		return d.stepsDownWithin(h)

@@ -177,6 +177,7 @@ func (d *decoder) restart(c spec.State) {
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
 	d.restartRewrite(c)
+	s.relayed = relayedCommit{}
 	d.step(spec.Restart, c)
 	d.forgetCopy()
 	if s.restart(d.guesses); d.startsEmpty(c) {

@@ -15,7 +15,6 @@ import (
 func (d *decoder) compacts(reach uint64) {
 	d.hidesRequests()
 	conventions.Settle(&d.c.Recording, d.ownAction("Snapshot"))
-	d.forgetCopy()
 	d.s.writes.hasSnapshot, d.s.hasCompacted = true, true
 	d.s.snapshotReach = max(d.s.snapshotReach, reach)
 	d.learn(conventions.Compaction, true)
@@ -63,6 +62,7 @@ func (d *decoder) takesSnapshot(c spec.State) {
 		return
 	}
 	d.compacts(d.reachOfSnapshot())
+	d.compactCopy(d.reachOfSnapshot())
 	c = d.localState() // without the length of its log
 	if d.loadsSnapshot(c, index) {
 		return
@@ -205,6 +205,7 @@ func (d *decoder) passesSnapshot() {
 		reach = d.reachOfSnapshot()
 	}
 	d.compacts(reach)
+	d.forgetCopy()
 	isLocal := !l.event.HasDirection() && !l.hasAny(names.From, names.To)
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
 	c := d.localState()

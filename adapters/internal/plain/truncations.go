@@ -16,14 +16,16 @@ type leadersCopy struct {
 	end        uint64 // the highest index that it has appended
 	counted    uint64 // likewise on the lines that only count their entries; those are added once it has acknowledged them
 	overwrites bool   // its first Append began within its old log, so the line of that truncation may follow
-	isCut      bool   // it has removed some of those entries, and has not written all of them again
+	cutFrom    uint64 // it has removed those entries from here on, and has not written all of them again; otherwise 0
 }
+
+func (c *leadersCopy) isCut() bool { return c.cutFrom != 0 }
 
 // followCopy takes a follower's Append. entries is nil if the line only counts them, or may repeat a request.
 func (d *decoder) followCopy(entries []spec.Entry) {
 	copied := &d.s.copied
 	if len(entries) == 0 {
-		if copied.isCut && d.mayWriteUpTo(copied.end) {
+		if copied.isCut() && d.mayWriteUpTo(copied.end) {
 			d.excuseCut()
 		}
 		d.countCopy()
@@ -60,7 +62,7 @@ func (d *decoder) mayWriteUpTo(index uint64) bool {
 // testConflict doubts a Truncate in a term, from an index on, if that removes entries of its leader.
 func (d *decoder) testConflict(term, from uint64) {
 	copied := &d.s.copied
-	if copied.isCut {
+	if copied.isCut() {
 		return
 	}
 	if copied.term != term || copied.overwrites {
@@ -69,7 +71,7 @@ func (d *decoder) testConflict(term, from uint64) {
 	if from > copied.end {
 		return
 	}
-	copied.isCut = true
+	copied.cutFrom = max(from, 1)
 	name := d.c.NameOf(d.s.id)
 	if d.shared().highestTerm <= term { // otherwise the line may precede the change of its term, and only an answer rules that out
 		d.raise(d.needlessCut(), fmt.Sprintf("%s removes entry %d, which matches the log of its leader, and does not write it again", name, copied.end))
@@ -86,7 +88,7 @@ func (d *decoder) followYes(m spec.Message) {
 	}
 	switch {
 	case m.Type != spec.AppendEntriesResponse, m.Term != copied.term:
-	case !copied.isCut: // the line of any truncation for those entries is overdue
+	case !copied.isCut(): // the line of any truncation for those entries is overdue
 		copied.end, copied.overwrites = max(copied.end, min(m.Match, copied.counted)), false
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
 		d.excuseCut()
@@ -97,7 +99,14 @@ func (d *decoder) followYes(m spec.Message) {
 
 // followRefusal takes a follower's no. If it has not acknowledged the removed entries, it has undone a write that failed.
 func (d *decoder) followRefusal() {
-	if copied := &d.s.copied; copied.isCut && !d.s.hasFrom(copied.term, copied.end) {
+	if copied := &d.s.copied; copied.isCut() && !d.s.hasFrom(copied.term, copied.end) {
+		d.forgetCopy()
+	}
+}
+
+// compactCopy takes a Snapshot up to an index. That explains no cut if it holds only entries which its server has committed and kept.
+func (d *decoder) compactCopy(reach uint64) {
+	if reach >= d.s.copied.cutFrom || reach > d.s.highestCommit {
 		d.forgetCopy()
 	}
 }
@@ -110,9 +119,9 @@ func (d *decoder) forgetCopy() {
 
 // excuseCut settles that doubt.
 func (d *decoder) excuseCut() {
-	if d.s.copied.isCut {
+	if d.s.copied.isCut() {
 		conventions.Settle(&d.c.Recording, d.needlessCut())
-		d.s.copied.isCut = false
+		d.s.copied.cutFrom = 0
 	}
 }
 
