@@ -136,8 +136,9 @@ func (m *Machine) implyVoteRequest(s *server, a *Action, term uint64) {
 		implied.Has |= logPlace
 		implied.LogIndex, implied.LogTerm = c.campaigns.lastKnown.LogIndex, c.campaigns.lastKnown.LogTerm
 	}
+	mayHaveAsked := max(c.campaigns.lastTerm, c.campaigns.termlessUpTo, c.term.Lo.N) >= term || c.campaigns.offeredIn(term) != nil
 	switch r := s.received.fromCandidates.last(RequestVoteRequest, candidate, term); {
-	case r == nil && (max(c.campaigns.lastTerm, c.term.Lo.N) >= term || c.campaigns.offeredIn(term) != nil): // no line has the request, but c has reached that term
+	case r == nil && mayHaveAsked: // no line has the request
 		m.receiveElectionMessage(s, &implied)
 	case r != nil && r.Has&logPlace != logPlace: // a line has the request, without the candidate's log
 		r.Message = implied

@@ -42,17 +42,19 @@ func (l *lines) showAnswerAhead()          { l.hasAnsweredAhead = true }
 
 // campaigns holds the elections that a server has begun, and the logs that it has offered in them.
 type campaigns struct {
-	lastTerm  uint64    // the term of its last Timeout; 0 if no line has shown one
-	votedTerm uint64    // the last term in which it had its own vote when it asked for others
-	lastOffer offered   // the log that a line shows for its last election; term 0 if none does
-	lastKnown Message   // the term and the log of its last election in which that log was known; only with [Group.Implied]
-	votedLogs []offered // by the ID of a voter: the log for which that voter gave its last vote
+	lastTerm     uint64    // the term of its last Timeout; 0 if no line has shown one
+	termlessUpTo uint64    // the highest term that a Timeout without one may have begun
+	votedTerm    uint64    // the last term in which it had its own vote when it asked for others
+	lastOffer    offered   // the log that a line shows for its last election; term 0 if none does
+	lastKnown    Message   // the term and the log of its last election in which that log was known; only with [Group.Implied]
+	votedLogs    []offered // by the ID of a voter: the log for which that voter gave its last vote
 
 	offers []offered     // the latest, oldest first; only in a whole run or a recording of states
 	terms  campaignTerms // only in such a recording
 }
 
 func (c *campaigns) begin(term uint64)          { c.lastTerm = term }
+func (c *campaigns) beginUpTo(term uint64)      { c.termlessUpTo = term }
 func (c *campaigns) askWithOwnVote(term uint64) { c.votedTerm = term }
 func (c *campaigns) forget()                    { c.votedLogs, c.lastOffer = nil, offered{} }
 

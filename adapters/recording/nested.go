@@ -18,7 +18,7 @@ import (
 
 // surveyNested takes the first lines of a file whose first action is nested. hasFlatEvent says that a flat event has come before that.
 func (r *reader) surveyNested(head [][]byte, hasFlatEvent bool) {
-	r.mayBeNestedEvents, r.signs = true, ofEventKey.when(hasFlatEvent)
+	r.fitsBothForms, r.signs = true, ofEventKey.when(hasFlatEvent)
 	for _, text := range head {
 		r.signs = r.signs.with(text)
 	}

@@ -106,6 +106,7 @@ func (o *opening) followElections(l *line) (lacksCandidate, precedesElection boo
 // LookAhead surveys the first lines of a file, so that all of them go to the same reader.
 func (r *reader) LookAhead(head [][]byte) {
 	var hasEvent [numShapes]bool
+	var hasAction bool
 	for _, text := range head {
 		o := r.lineFormat().Parse(string(text))
 		l, isValid := o.Fields, o.Syntax == jsonline.Valid
@@ -122,7 +123,9 @@ func (r *reader) LookAhead(head [][]byte) {
 			break
 		}
 		hasEvent[l.shape] = hasEvent[l.shape] || r.isEvent(&l)
+		hasAction = hasAction || l.shape == ofAction
 	}
+	r.fitsBothForms = r.fitsBothForms || hasAction && !hasEvent[ofAction] && !hasEvent[ofState]
 	r.events.LookAhead(head)
 	if hasEvent[ofAction] {
 		r.noteEvent(ofAction)
