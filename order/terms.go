@@ -36,11 +36,19 @@ func (m *Merge) begun(group uint32, term uint64) {
 	}
 }
 
-// noteLaterElection takes the steps of a line. The first may only end an earlier term, and a later one begin the next.
-func (m *Merge) noteLaterElection(a *spec.Action) {
-	for ; a != nil; a = a.Then {
-		if a.Kind == spec.Timeout && a.After.CurrentTerm > m.term(a.Group) {
-			m.begun(a.Group, a.After.CurrentTerm)
+// noteLaterElection takes the steps of the next line of s. The first may only end an earlier term, and a later one begin the next.
+func (m *Merge) noteLaterElection(s *stream) {
+	for a := s.line.Action; a != nil; a = a.Then {
+		if a.Kind != spec.Timeout {
+			continue
+		}
+		term := a.After.CurrentTerm
+		if a.After.Has&spec.HasTerm == 0 && m.causesOf(s.line) != nil { // an event need not show the term that it begins
+			s.term++
+			term = s.term
+		}
+		if term > m.term(a.Group) {
+			m.begun(a.Group, term)
 		}
 	}
 }

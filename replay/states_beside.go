@@ -13,7 +13,7 @@ func (l *lines) checkMessagesOfState(a *spec.Action, beside *hidden.Beside[spec.
 	for _, end := range [...]spec.Action{{Kind: spec.Receive, Message: beside.Received}, {Kind: spec.Send, Message: beside.Sent}} {
 		end.Server, end.Ref, end.Flags = a.Server, a.Ref, a.Flags
 		l.followSends(&end)
-		if !l.group.Apart { // several files are merged by their states, so an answer may arrive before the line of its send
+		if end.Kind == spec.Send || !l.group.Apart { // several files are merged by their states, so an answer may arrive before the line of its send
 			l.checkAnswer(&end)
 		}
 	}

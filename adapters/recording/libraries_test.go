@@ -87,7 +87,8 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// testdata/actions has runs of etcd-io/raft 3.7.0, hashicorp/raft 1.8.0 and willemt/raft at e428eeb, with one line for each action. They are named likewise.
+// testdata/actions has runs of etcd-io/raft 3.7.0, hashicorp/raft 1.8.0, MicroRaft 0.9 and willemt/raft at e428eeb, with one line for each action.
+// They are named likewise. MicroRaft is unmodified in both of its runs: it repeats a grant without comparing the logs again, which raft.tla does not allow.
 func TestActionsOfLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
 	require.NotEmpty(t, files)

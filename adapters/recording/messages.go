@@ -102,6 +102,7 @@ func (r *stateReader) doubtRequest(line spec.Ref, beside *plain.Beside) {
 // readMessages gives the state the messages on its line, and returns them. Both lack a type if there are none.
 func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 	if !r.hasMessage {
+		r.showGrant()
 		return &noMessages
 	}
 	beside := r.events.ReadBeside(rec, r.a)
@@ -126,6 +127,14 @@ func (r *stateReader) readMessages(rec *ingest.Record) *plain.Beside {
 }
 
 var noMessages plain.Beside
+
+// showGrant lets a VoteAccepted stand for the send of its answer, as those among the events before it have. Its state is judged alone.
+func (r *stateReader) showGrant() {
+	if now := &r.a.After; r.seen[ofEvent] && r.hasOnlyLabel("VoteAccepted") && now.VotedFor != spec.Nil {
+		yes := spec.Message{Type: spec.RequestVoteResponse, Has: spec.MsgTerm | spec.MsgSuccess, From: r.a.Server, To: now.VotedFor, Term: now.CurrentTerm, Success: true}
+		hidden.SetBeside(r.a, &plain.Beside{Sent: yes, MayPrecedeSend: true})
+	}
+}
 
 // noteUnreadCommit takes the commit index of a message whose direction is open, such as a Heartbeat, unless its term has ended.
 func (r *stateReader) noteUnreadCommit(text []byte) {

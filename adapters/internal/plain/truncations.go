@@ -106,7 +106,7 @@ func (d *decoder) followRefusal() {
 
 // compactCopy takes a Snapshot up to an index. That explains no cut if it holds only entries which its server has committed and kept.
 func (d *decoder) compactCopy(reach uint64) {
-	if reach >= d.s.copied.cutFrom || reach > d.s.highestCommit {
+	if copied := &d.s.copied; reach > d.s.highestCommit || copied.isCut() && reach >= copied.cutFrom {
 		d.forgetCopy()
 	}
 }
