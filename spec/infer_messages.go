@@ -36,6 +36,9 @@ func (m *Machine) implyRequests(s *server, a *Action) {
 	if term == s.led.resignedTerm && a.After.Has&HasTerm != 0 && term != 0 { // s has stepped down, and cannot win that term again
 		s.role.allowOnly(only(Follower) | only(PreCandidate))
 	}
+	if a.shows(HasTerm) { // none of its elections so far has had a higher one
+		s.campaigns.beginUpTo(0)
+	}
 	m.dropImpliedAnswers()
 	m.implyVoteRequest(s, a, term)
 	leads := s.role.shown == Leader && term == s.term.Lo.N

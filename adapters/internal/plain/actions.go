@@ -113,7 +113,7 @@ func (d *decoder) testNewTerm() {
 	s, sender := d.s, d.peer(names.From)
 	showsSends := d.c.hasSent(spec.RequestVoteRequest)
 	switch {
-	case sender == nil || !showsSends && !d.l.isAfterStep():
+	case sender == nil || !showsSends && !d.l.isAfterStep:
 	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term && !sender.hasAnnounced(s.term):
 		if !d.c.Counted {
 			sender.quotedTerm = max(sender.quotedTerm, s.term)

@@ -143,8 +143,8 @@ func (d *decoder) messagesBeside(ownTerm uint64) *Beside {
 		}
 		request, _ := d.requestBeside(x.request, asker, self)
 		answer := d.answerBeside(x, self, asker, cmp.Or(l.number[names.ReplyTerm], term))
-		hidesOwnTerm := l.has(names.ReplyTerm) && answer.Term < ownTerm // so its yes is for the whole request
-		if hidesOwnTerm && answer.Type == spec.AppendEntriesResponse && !l.has(names.Match) {
+		repeatsStaleTerm := l.has(names.ReplyTerm) && max(answer.Term, request.Term) < ownTerm // so a yes is for the whole request
+		if repeatsStaleTerm && answer.Success && answer.Type == spec.AppendEntriesResponse && !l.has(names.Match) {
 			answer.Has, answer.Match = answer.Has|spec.MsgMatch, request.LogIndex+request.Entries
 		}
 		return &Beside{Received: request, Sent: answer}

@@ -26,7 +26,7 @@ func (d *decoder) renameEarlyCandidate() {
 			l.role = spec.Follower
 		}
 	case s.hasAnnounced(next - 1): // that election has made it one
-	case l.pre, d.use.announces == spec.Holds && next == s.term+1 && d.isAction() && !l.isAfterStep():
+	case l.pre, d.use.announces == spec.Holds && next == s.term+1 && d.isAction() && !l.isAfterStep:
 		s.timeouts.earlyCandidateOf, l.role = next, spec.Follower
 	}
 }

@@ -22,7 +22,7 @@ func (d *decoder) takeLogBeforeCopy(c *spec.State, entries []spec.Entry) {
 	if last.Index, _ = d.endOfBatch(); entries != nil {
 		last = entries[len(entries)-1]
 	}
-	if d.readLog(c); last.Index == 0 || !has(c, spec.HasLastIndex) || d.use.followsWrite() || d.l.isAfterStep() {
+	if d.readLog(c); last.Index == 0 || !has(c, spec.HasLastIndex) || d.use.followsWrite() || d.l.isAfterStep {
 		return
 	}
 	d.confirmEarlyAppend(c)

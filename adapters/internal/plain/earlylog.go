@@ -99,7 +99,7 @@ func (d *decoder) takeLogBeforeAppend(c *spec.State, index uint64) (shown spec.S
 	if d.readLog(c); !d.mayAppendAt(*c, index) {
 		return shown
 	}
-	if d.l.isAfterStep() { // that log cannot precede the step, but the entry may still wait in a queue
+	if d.l.isAfterStep { // that log cannot precede the step, but the entry may still wait in a queue
 		if c.LastIndex >= index {
 			d.use.showsAfter |= spec.HasLastIndex
 		}
@@ -149,7 +149,7 @@ func (d *decoder) takeLogOfRequest(c *spec.State) {
 	if d.readLog(c); !has(c, spec.HasLastIndex) {
 		return
 	}
-	if d.l.isAfterStep() {
+	if d.l.isAfterStep {
 		if c.LastIndex > d.s.end && (d.s.endTerm == d.s.term || d.endsWithRequest(*c)) { // otherwise a no-op may be what is new
 			d.use.showsAfter |= spec.HasLastIndex
 		}
@@ -193,7 +193,7 @@ func (d *decoder) showsEarlyLog(c spec.State, last spec.Entry) bool {
 	mayDropOwnEntries := s.led != 0 && s.led < last.Term && c.LastIndex > last.Index
 	isUnchanged := c.LastIndex == s.end && !lacks(c, spec.Entry{Index: s.end, Term: s.endTerm})
 	switch {
-	case !has(&c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep():
+	case !has(&c, spec.HasLastIndex), u.followsWrite(), d.l.isAfterStep:
 		return false
 	case !d.c.WholeRun && d.l.event.IsMessage() && d.c.showsAfter&spec.HasVote != 0 && !u.showsStateBefore && d.c.earlyHandler == "": // handlers show their effects
 		return false

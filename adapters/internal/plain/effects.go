@@ -3,7 +3,6 @@ package plain
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -165,7 +164,7 @@ func (d *decoder) keepsOldVote(c spec.State) bool {
 // followsStep reports whether the state c cannot be from before the step of its line.
 func (d *decoder) followsStep(c *spec.State) bool {
 	switch {
-	case d.l.isAfterStep(), c.LastTerm > c.CurrentTerm: // no earlier state has an entry of a later term
+	case d.l.isAfterStep, c.LastTerm > c.CurrentTerm: // no earlier state has an entry of a later term
 		return true
 	case !d.l.event.IsMessage():
 		return false
@@ -348,9 +347,6 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 	}
 	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
 }
-
-// isAfterStep reports whether the line says that its values are from after the step.
-func (l *line) isAfterStep() bool { return strings.HasPrefix(l.paths[names.OwnTerm], "after.") }
 
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.
 func (d *decoder) testShownRole(c spec.State) {

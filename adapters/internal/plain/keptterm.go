@@ -65,7 +65,7 @@ func (d *decoder) mayBreakHabit(c spec.State) bool {
 	switch {
 	case !d.keepsTerm(c), d.use.announces != spec.Fails, !d.l.namesAction():
 		return false
-	case c.Role == spec.Follower && !d.c.marksPreVotes && !d.l.isAfterStep(): // the line itself denies an election
+	case c.Role == spec.Follower && !d.c.marksPreVotes && !d.l.isAfterStep: // the line itself denies an election
 		return true
 	case c.Role >= spec.Candidate, s.role == spec.Leader, d.c.marksPreVotes:
 		return false

@@ -44,7 +44,7 @@ func (d *decoder) followHandler() (isWithin bool) {
 		return false
 	}
 	h := s.handler
-	if s.handler.isSet = false; !l.hasAny(names.OwnTerm, names.Term) || !l.namesAction() || l.isAfterStep() || l.pre {
+	if s.handler.isSet = false; !l.hasAny(names.OwnTerm, names.Term) || !l.namesAction() || l.isAfterStep || l.pre {
 		return false
 	}
 	isRequest := l.event.Step == names.RequestVote || l.event.Step == names.AppendEntries || l.event.Step == names.Heartbeat

@@ -33,7 +33,7 @@ func (d *decoder) followOpenCopy(commit uint64) {
 		d.noteOpenCopy()
 		s.openCopy.isHidden = true
 		conventions.NoteHiddenCopy(&d.c.Recording)
-	case mayTakeEntries && mayPrecedeSteps && !d.use.followsWrite() && !l.isAfterStep():
+	case mayTakeEntries && mayPrecedeSteps && !d.use.followsWrite() && !l.isAfterStep:
 		d.noteOpenCopy()
 		s.openCopy.isUnshown = !l.has(names.PrevIndex) && (d.c.logsOnEntry || d.c.logsEarly || d.c.earlyHandler != "")
 	case !l.stepsDown(): // a handler may log that before it writes

@@ -93,7 +93,7 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 
 // followsTimeout reports whether the state on the line of a Timeout cannot be that of an earlier campaign.
 func (d *decoder) followsTimeout() bool {
-	return d.l.isAfterStep() || d.c.Complete && d.l.role == spec.Candidate && d.s.entered == d.s.term
+	return d.l.isAfterStep || d.c.Complete && d.l.role == spec.Candidate && d.s.entered == d.s.term
 }
 
 // winsByUnloggedVote reports whether the current server has a majority only with a vote of its own, which has no line.

@@ -22,7 +22,7 @@ func (l *line) hasWholeState() bool {
 
 // showsCommit reports whether a line has the commit index where such a state has it: beside the action, or under "after".
 func (l *line) showsCommit() bool {
-	return l.has(names.Commit) || l.has(names.NewCommit) && l.isAfterStep()
+	return l.has(names.Commit) || l.has(names.NewCommit) && l.isAfterStep
 }
 
 // ownCommit returns that index as the paper counts.
@@ -89,7 +89,7 @@ func (d *decoder) beginRecordedState() {
 	d.doubtMajority()
 	sendsEntries := l.role == spec.Leader && l.event.Step == names.AppendEntries && !l.event.Receives && !l.event.Response
 	if was.hasLabel || // that line may have preceded an append
-		sendsEntries && !l.isAfterStep() && !d.keepsLog() { // the ClientRequest may follow its send
+		sendsEntries && !l.isAfterStep && !d.keepsLog() { // the ClientRequest may follow its send
 		d.addLeadersLog()
 	}
 	if d.isAction() || l.event.Step.Topic() == names.OfProcess {
@@ -134,11 +134,11 @@ func (d *decoder) followRecordedState() {
 	if !d.isRecorded() {
 		s.recorded.isOutdated = true
 		d.followWrite()
-		if (s.queue.last.Index != 0 || l.isAfterStep()) && s.leads(s.term) {
+		if (s.queue.last.Index != 0 || l.isAfterStep) && s.leads(s.term) {
 			d.testOwnEntries()
 		}
 		d.testCreatedEntry()
-		if l.isAfterStep() && d.isAction() && l.has(names.Applied) && !restarts {
+		if l.isAfterStep && d.isAction() && l.has(names.Applied) && !restarts {
 			d.followApplied(was.applied)
 		}
 		return

@@ -12,8 +12,8 @@ import (
 
 // relayedCommit is the highest index that the last message of a server may have passed on.
 type relayedCommit struct {
-	index   uint64
-	isShown bool // as "leaderCommit"; otherwise it is what the sender has committed
+	index   uint64 // no more than its sender has committed
+	isShown bool   // as "leaderCommit"
 }
 
 // noteRelayedCommit takes the message x on the current line.
@@ -23,7 +23,7 @@ func (d *decoder) noteRelayedCommit(x *exchange) {
 	case x.keyOfAsker() != names.Candidate, x.peer == nil:
 		d.s.relayed = relayedCommit{}
 	case d.l.has(names.LeaderCommit):
-		d.s.relayed = relayedCommit{index: d.position(names.LeaderCommit), isShown: true}
+		d.s.relayed = relayedCommit{index: min(d.position(names.LeaderCommit), x.peer.highestCommit), isShown: true}
 	default:
 		d.s.relayed = relayedCommit{index: x.peer.highestCommit}
 	}

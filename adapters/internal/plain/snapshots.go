@@ -32,7 +32,7 @@ func (d *decoder) allowLoading() {
 func (d *decoder) keysOfSnapshot() (index, term names.Key) {
 	l := d.l
 	precedesStep := l.isState() && (d.c.logsEarly || d.actionsPrecede())
-	namesEntry := l.has(names.EntryTerm) && !l.isAfterStep() // a bare index may be the end of the log
+	namesEntry := l.has(names.EntryTerm) && !l.isAfterStep // a bare index may be the end of the log
 	if d.isAction() && (precedesStep || namesEntry) && l.has(names.SnapshotIndex) && l.number[names.Index] > l.number[names.SnapshotIndex] {
 		return names.Index, names.EntryTerm
 	}

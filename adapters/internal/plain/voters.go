@@ -43,7 +43,7 @@ func (d *decoder) reconfigures(c spec.State) {
 
 // precedesChange reports whether the log on the line of a change ends right before its entry, as that of a ClientRequest has.
 func (d *decoder) precedesChange() bool {
-	return d.c.requestsPrecede && d.showsLogEnd() && !d.l.isAfterStep() && d.position(names.Index) == d.endOnLine()+1
+	return d.c.requestsPrecede && d.showsLogEnd() && !d.l.isAfterStep && d.position(names.Index) == d.endOnLine()+1
 }
 
 // The values of a subject of the kind changeAt.

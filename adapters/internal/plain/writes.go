@@ -147,7 +147,7 @@ func (d *decoder) followOffers(x *exchange) {
 	if sendsAnswer && (d.isRecorded() || d.isAction() && d.showsLogEnd()) { // a server writes before it sends its answer
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
-	if d.l.event.Receives && d.l.isAfterStep() && d.showsLogEnd() {
+	if d.l.event.Receives && d.l.isAfterStep && d.showsLogEnd() {
 		conventions.NoteLogAfterWrite(&d.c.Recording)
 	}
 	if !d.l.event.Receives || !d.isRecorded() {
