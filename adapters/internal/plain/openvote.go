@@ -56,7 +56,7 @@ func (d *decoder) followOpenVote(term uint64, vote spec.ID) {
 	mayBeOfLast := (e.Receives || sendsRequest) && last.term >= max(s.term, 1) && cmp.Or(last.asker, s.vote) == s.vote
 	d.c.showsVotesInTime = hasVoted && !mayBeOfLast
 	hasNewTerm := l.recordedTerm() > max(term, last.term, min(asked-1, 1)) // if the request is of a later one, the server may start in term 1
-	followsStep := l.isAfterStep || hasNewTerm && !last.hasSteppedDown   // on entry, only an earlier line explains a new term
+	followsStep := l.isAfterStep || hasNewTerm && !last.hasSteppedDown     // on entry, only an earlier line explains a new term
 	switch {
 	case l.result == spec.Fails:
 		if e.Receives && e.Response && d.messageTerm() >= peer.openVote.term { // the refusal has arrived
