@@ -2,6 +2,7 @@ package recording
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
@@ -42,7 +43,9 @@ type timing struct{ isOnLine, isOnNextLine bool }
 
 // followEffect compares a state with its action, and reports whether that has an effect to compare.
 func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) bool {
-	if !r.g.hasMessages {
+	r.followAnnouncement()
+	namesWin := r.isAction && r.hasOnlyLabel("BecomeLeader") || r.s.owed.action == "BecomeLeader" // the state alone would hide that step
+	if !r.g.hasMessages && !namesWin {
 		return false
 	}
 	wasOwed := r.settleEffect()
@@ -79,6 +82,22 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 		beside.MayPrecedeSend = !hasEffect || isAnswer && t.isOnNextLine
 	}
 	return true
+}
+
+// followAnnouncement takes a Timeout that leaves a follower. That has preceded its step if a VoteAccepted in the next term lacks its vote too.
+func (r *stateReader) followAnnouncement() {
+	now := &r.a.After
+	hasAnnounced := func(s *server) bool { return s.preVoteFor == now.CurrentTerm && s.CurrentTerm < now.CurrentTerm }
+	switch {
+	case now.Role == spec.Follower && r.mayBeginPreVote():
+		r.s.preVoteFor = now.CurrentTerm + 1
+	case r.isAction && now.VotedFor == spec.Nil && r.hasOnlyLabel("VoteAccepted") && slices.ContainsFunc(r.g.servers, hasAnnounced):
+		conventions.NoteLateVotes(&r.g.Recording)
+	}
+}
+
+func (r *stateReader) mayBeginPreVote() bool {
+	return (r.a.After.CurrentTerm == r.s.CurrentTerm || r.s.Has == 0) && r.hasOnlyLabel("Timeout")
 }
 
 func (r *stateReader) isNewEffect(e effect) bool { return e.isIn(&r.a.After) && !e.isIn(&r.s.State) }
@@ -129,11 +148,7 @@ func (r *stateReader) effectOfLine(beside *plain.Beside) effect {
 	if name == "Timeout" && r.s.Role == spec.Follower && now.Role == spec.Candidate && now.CurrentTerm == r.s.CurrentTerm {
 		return effect{action: "first Timeout", term: now.CurrentTerm + 1} // some programs change the role before the term
 	}
-	mayBeginPreVote := name == "Timeout" && (now.CurrentTerm == r.s.CurrentTerm || r.s.Has == 0)
-	if mayBeginPreVote && now.Role == spec.Follower {
-		r.s.preVoteFor = now.CurrentTerm + 1
-	}
-	if notRoles, changesRole := effectsOnRole[name]; changesRole && !mayBeginPreVote {
+	if notRoles, changesRole := effectsOnRole[name]; changesRole && !r.mayBeginPreVote() {
 		return effect{action: strings.Clone(name), notRoles: notRoles}
 	}
 	return effect{}
