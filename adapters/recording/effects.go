@@ -2,8 +2,9 @@ package recording
 
 import (
 	"fmt"
-	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -43,7 +44,7 @@ type timing struct{ isOnLine, isOnNextLine bool }
 
 // followEffect compares a state with its action, and reports whether that has an effect to compare.
 func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) bool {
-	r.followAnnouncement()
+	r.followAnnouncement(rec.Data)
 	namesWin := r.isAction && r.hasOnlyLabel("BecomeLeader") || r.s.owed.action == "BecomeLeader" // the state alone would hide that step
 	if !r.g.hasMessages && !namesWin {
 		return false
@@ -84,15 +85,17 @@ func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) boo
 	return true
 }
 
-// followAnnouncement takes a Timeout that leaves a follower. That has preceded its step if a VoteAccepted in the next term lacks its vote too.
-func (r *stateReader) followAnnouncement() {
-	now := &r.a.After
-	hasAnnounced := func(s *server) bool { return s.preVoteFor == now.CurrentTerm && s.CurrentTerm < now.CurrentTerm }
-	switch {
+// followAnnouncement takes a Timeout that leaves a follower. That has preceded its step if a VoteAccepted for that server, in the next term,
+// lacks its vote too.
+func (r *stateReader) followAnnouncement(text []byte) {
+	switch now := &r.a.After; {
 	case now.Role == spec.Follower && r.mayBeginPreVote():
 		r.s.preVoteFor = now.CurrentTerm + 1
-	case r.isAction && now.VotedFor == spec.Nil && r.hasOnlyLabel("VoteAccepted") && slices.ContainsFunc(r.g.servers, hasAnnounced):
-		conventions.NoteLateVotes(&r.g.Recording)
+	case r.isAction && now.VotedFor == spec.Nil && r.hasOnlyLabel("VoteAccepted"):
+		candidate := r.g.server(r.g.Find(gjson.Parse(valueOf(text, "candidateId")).String()))
+		if candidate.preVoteFor == now.CurrentTerm && candidate.CurrentTerm < now.CurrentTerm {
+			conventions.NoteLateVotes(&r.g.Recording)
+		}
 	}
 }
 

@@ -30,7 +30,9 @@ func (d *decoder) followHiddenHeartbeat(index uint64) {
 		return
 	}
 	switch isExplained := d.hasHiddenHeartbeat(index); {
-	case isExplained != spec.Holds && index > s.told.awaited && d.takesRelayedCommit(index), isExplained == spec.Fails:
+	case isExplained != spec.Holds && index > s.told.awaited && d.mayBeRelayed(index):
+		d.doubtRelayedCommit(index)
+	case isExplained == spec.Fails:
 		return
 	case s.role == spec.Leader: // the machine has already limited what it knew at its win
 		if e.Step == names.Apply && index <= s.inherited {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
-	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -29,16 +28,15 @@ func (d *decoder) noteRelayedCommit(x *exchange) {
 	}
 }
 
-// takesRelayedCommit reports whether that message may have brought an index which no request has. A leader takes none.
-func (d *decoder) takesRelayedCommit(index uint64) bool {
-	s := d.s
-	if index > min(s.relayed.index, d.shared().committed) || s.role == spec.Leader {
-		return false
-	}
-	if !s.relayed.isShown {
+// mayBeRelayed reports whether that message may have brought an index. A leader takes none.
+func (d *decoder) mayBeRelayed(index uint64) bool {
+	return index <= min(d.s.relayed.index, d.shared().committed) && d.s.role != spec.Leader
+}
+
+// doubtRelayedCommit prevents a pass unless the message has shown that index.
+func (d *decoder) doubtRelayedCommit(index uint64) {
+	if !d.s.relayed.isShown {
 		d.raise("relayed commit", fmt.Sprintf(`%s commits entry %d, and no request on its lines lets it; if a vote message has passed that on, show it as "leaderCommit"`,
-			d.c.NameOf(s.id), index))
+			d.c.NameOf(d.s.id), index))
 	}
-	d.learn(conventions.CommitRequests, false)
-	return true
 }
