@@ -45,8 +45,7 @@ type timing struct{ isOnLine, isOnNextLine bool }
 // followEffect compares a state with its action, and reports whether that has an effect to compare.
 func (r *stateReader) followEffect(rec *ingest.Record, beside *plain.Beside) bool {
 	r.followAnnouncement(rec.Data)
-	namesWin := r.isAction && r.hasOnlyLabel("BecomeLeader") || r.s.owed.action == "BecomeLeader" // the state alone would hide that step
-	if !r.g.hasMessages && !namesWin {
+	if !r.g.hasMessages {
 		return false
 	}
 	wasOwed := r.settleEffect()
