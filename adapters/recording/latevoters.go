@@ -13,7 +13,8 @@ import (
 // mayPrecedeVoters reports whether the line is such an action. It runs before the state is remembered.
 func (r *stateReader) mayPrecedeVoters(line spec.Ref) bool {
 	now := &r.a.After
-	if !r.g.hasConfigs || now.Config == 0 || r.g.Profile.ConfigOnApply || !r.g.WholeRun || !r.namesAction() {
+	showsVotersOfLog := r.g.hasConfigs && now.Config != 0 && !r.g.Profile.ConfigOnApply // with that profile, the machine allows the lag
+	if !showsVotersOfLog || !r.g.WholeRun || !r.namesAction() {                         // a mere state ends its step
 		return false
 	}
 	next, hasTakenOne := r.untakenChange()
