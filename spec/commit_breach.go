@@ -11,9 +11,9 @@ func (m *Machine) reportUncountedCommit(s *server, n uint64) {
 	held := s.tally.holders(n)
 	config := m.decidingConfig(s, s.tally.holders)
 	rule := CommitQuorum
-	// In a recording of states, a follower that had an entry before the election acknowledges it without a new line.
-	needsNoNewState := m.Group.OfStates && n < m.firstIndexOfOwnTerm(s)
-	majorityMayBeUnseen := s.unseen.answers || needsNoNewState
+	// If only states or writes show the copies, a follower that had an entry before the election acknowledges it without a new line.
+	needsNoNewLine := (m.Group.OfStates || m.missing.implies(ImpliedAcks)) && n < m.firstIndexOfOwnTerm(s)
+	majorityMayBeUnseen := s.unseen.answers || needsNoNewLine
 	// If a majority has the entry, the fault must be its term: Figure 8 of the paper.
 	if config != nil && config.Quorum(held) || majorityMayBeUnseen {
 		rule = CommitCurrentTerm

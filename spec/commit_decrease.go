@@ -80,9 +80,13 @@ func (f *fall) noteCommit(n uint64) {
 
 // mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
-	if c := &m.action.After; m.lineIsState && conventions.DeclaresFallingCommits(&m.Group.Recording) && !m.missing.wholeMessages { // no state shows the late request
-		mayHaveLeader := m.missing.causesOfState || !slices.Contains([]ID{Nil, s.id}, m.leaderOf(c.CurrentTerm))
-		return n >= s.commit.fall.floor || c.Role == Follower && mayHaveLeader
+	isDeclared := conventions.DeclaresFallingCommits(&m.Group.Recording)
+	hasOtherLeader := func(term uint64) bool { return !slices.Contains([]ID{Nil, s.id}, m.leaderOf(term)) }
+	if c := &m.action.After; m.lineIsState && isDeclared && !m.missing.wholeMessages { // no state shows the late request
+		return n >= s.commit.fall.floor || c.Role == Follower && (m.missing.causesOfState || hasOtherLeader(c.CurrentTerm))
+	}
+	if isDeclared && m.missing.implies(ImpliedCommits) && hasOtherLeader(s.term.Lo.N) { // nor need an event
+		return true
 	}
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)
 	fellEarlier := s.commit.fall.hasFallen && n >= s.commit.fall.shown // as a follower, or on an earlier line

@@ -141,7 +141,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 			return
 		}
 		// V06: state[i] = Candidate
-		m.checkRole(s, Candidate, RoleGraph, "becomes leader")
+		m.adviseResuming(m.checkRole(s, Candidate, RoleGraph, "becomes leader"), s, after)
 	}
 	votes := m.recallElection(s)
 	// V07: votesGranted[i] ∈ Quorum

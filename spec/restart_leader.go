@@ -8,20 +8,36 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // mayResume reports whether s takes up its leadership in its first step after a restart.
 func (m *Machine) mayResume(s *server, c *State) bool {
-	term := c.CurrentTerm
-	ofTerm := m.entriesOfTerm(term)
-	hasUnreadEnd := c.Has&HasLastTerm == 0 && len(m.action.Entries) > 0 // its last entry is listed, but could not be read
-	mayEndInTerm := c.lastTerm() == term || hasUnreadEnd && c.LastIndex == ofTerm.End
-	hasKeptEntries := mayEndInTerm && c.LastIndex >= max(ofTerm.End, ofTerm.Low) // all that any line has shown
 	hasJustRestarted := s.lines.last == s.lines.start
-	isItsTerm := ofTerm.Leader == s.id && s.term.Lo.N <= term
-	return hasJustRestarted && isItsTerm && hasKeptEntries
+	isItsTerm := m.entriesOfTerm(c.CurrentTerm).Leader == s.id && s.term.Lo.N <= c.CurrentTerm
+	return hasJustRestarted && isItsTerm && m.mayHaveKeptTerm(s, c)
 }
 
-// resumeAmongEvents lets a whole state without an action do that, as in a recording.
+// mayHaveKeptTerm reports whether the log of s may have all entries of the term in c that any line has shown, and at least one.
+func (m *Machine) mayHaveKeptTerm(s *server, c *State) bool {
+	term := c.CurrentTerm
+	ofTerm := m.entriesOfTerm(term)
+	end := max(ofTerm.End, ofTerm.Low)
+	if c.Has&HasLastTerm == 0 && !m.lineIsState { // an event need not show the log
+		return m.mayHold(s, Tip{end, m.Lineage.Find(term)}) != Fails
+	}
+	hasUnreadEnd := c.Has&HasLastTerm == 0 && len(m.action.Entries) > 0 // its last entry is listed, but could not be read
+	mayEndInTerm := c.lastTerm() == term || hasUnreadEnd && c.LastIndex == ofTerm.End
+	return mayEndInTerm && c.LastIndex >= end
+}
+
+// resumeAmongEvents lets a whole state do that, as in a recording, and an Observe of a whole run.
 func (m *Machine) resumeAmongEvents(s *server, c *State) {
-	if c.Role == Leader && conventions.HasWholeStates(&m.Group.Recording) && m.mayResume(s, c) {
+	g := m.Group
+	if c.Role == Leader && (conventions.HasWholeStates(&g.Recording) || g.Plain && g.WholeRun) && m.mayResume(s, c) {
 		m.resume(s, c.CurrentTerm)
+	}
+}
+
+// adviseResuming says how to log that step, if the finding b is about an event that has called it a win. b may be nil.
+func (m *Machine) adviseResuming(b *Breach, s *server, c *State) {
+	if b != nil && m.Group.Plain && m.mayResume(s, c) {
+		b.Help = `if it resumes its term after a restart by design, as in openraft, log that as Observe with "role":"Leader"`
 	}
 }
 

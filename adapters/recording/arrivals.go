@@ -17,6 +17,7 @@ type arrivals struct {
 	inherited uint64 // where its log ended then; it must count the copies of a later entry
 	granted   spec.Set
 	match     map[spec.ID]uint64
+	hasWon    bool
 
 	lacking majority // of its last win or commit, until its next answer arrives; otherwise zero
 }
@@ -98,7 +99,9 @@ func (r *stateReader) countArrivals(rec *ingest.Record) {
 	got, now := &r.s.arrivals, &r.a.After
 	switch {
 	case now.Role != spec.Leader, !got.isOf(now.CurrentTerm), r.g.hasObservers:
+	case r.a.Kind == spec.BecomeLeader && got.hasWon: // it resumes its term after a restart
 	case r.a.Kind == spec.BecomeLeader:
+		got.hasWon = true
 		r.g.winsInTime = r.g.winsInTime || got.granted.Len() > 0 && !r.lacksArrivals(majority{of: spec.RequestVoteResponse})
 		r.requireArrivals(majority{spec.RequestVoteResponse, 0, rec.Ref, now.LastIndex}, "wins term", now.CurrentTerm)
 	case now.CommitIndex > r.g.highestCommit && !r.g.Conventions.Holds(conventions.CommitQuorum):

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/adapters/internal/plain"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -91,11 +92,21 @@ func (r *stateReader) followAnnouncement(text []byte) {
 	case now.Role == spec.Follower && r.mayBeginPreVote():
 		r.s.preVoteFor = now.CurrentTerm + 1
 	case r.isAction && now.VotedFor == spec.Nil && r.hasOnlyLabel("VoteAccepted"):
-		candidate := r.g.server(r.g.Find(gjson.Parse(valueOf(text, "candidateId")).String()))
+		candidate := r.g.server(r.g.Find(candidateOn(text)))
 		if candidate.preVoteFor == now.CurrentTerm && candidate.CurrentTerm < now.CurrentTerm {
 			conventions.NoteLateVotes(&r.g.Recording)
 		}
 	}
+}
+
+// candidateOn returns the server that a vote is for, or "".
+func candidateOn(line []byte) string {
+	for name, v := range gjson.ParseBytes(line).ForEach {
+		if k := names.KeyOf(name.Str); k == names.Candidate || k == names.From || k == names.To {
+			return v.String()
+		}
+	}
+	return ""
 }
 
 func (r *stateReader) mayBeginPreVote() bool {

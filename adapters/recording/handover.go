@@ -2,10 +2,12 @@ package recording
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/internal/header"
 	"github.com/tracecheck/tracecheck/adapters/internal/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -75,7 +77,7 @@ func (r *reader) changesVotersOfEvents(text string) bool {
 	case mentions(`"after"`) && gjson.Get(text, pathOfNestedVoters).Exists():
 		return r.changesNestedVoters(text)
 	}
-	return mentions("ChangeConfiguration") && r.changesFlatVoters(text)
+	return (mentions("ChangeConfiguration") || mentions("ClientRequest")) && r.changesFlatVoters(text)
 }
 
 // changesFlatVoters is that for a flat line. Its values may be from before its step, and its "config" may be something else, or never change.
@@ -84,12 +86,16 @@ func (r *reader) changesFlatVoters(text string) bool {
 	o := r.looseFormat().Parse(text)
 	defer o.Release()
 	l := &o.Fields
-	if o.Syntax != jsonline.Valid || l.role != spec.Leader || !l.hasOnlyLabel("ChangeConfiguration") {
+	namesChange := l.hasOnlyLabel("ChangeConfiguration")
+	if o.Syntax != jsonline.Valid || l.role != spec.Leader || !namesChange && !l.hasOnlyLabel("ClientRequest") {
 		return false
 	}
 	g := r.groupAt(r.events.Group(l.text(keyGroup)).Index)
 	leader := g.Find(l.text(keyServer))
 	if leader == spec.Nil || !r.events.HasExactStates(g.Index) || l.numbers[keyLastIndex] <= r.events.Last(g.Index, leader).LastIndex {
+		return false
+	}
+	if !namesChange && !g.hasOtherQuorums(l.text(keyConfig)) {
 		return false
 	}
 	changes := r.in.Headers.Of(g.Name).Profile.ConfigOnApply || r.hasOtherVoters(g, l.text(keyConfig))
@@ -123,6 +129,13 @@ func (r *reader) keepStates() {
 // hasConfigEntry reports whether an entry of a log has the key "config". The search for that word is much faster than parsing.
 func hasConfigEntry(log string) bool {
 	return strings.Contains(log, `"config"`) && len(gjson.Get(log, "#.config").Array()) > 0
+}
+
+// hasOtherQuorums reports whether a configuration differs from the declared one in more than its learners and its settings.
+func (g *group) hasOtherQuorums(config string) bool {
+	shown, _ := header.ReadMembers(gjson.Parse(config))
+	declared := g.ConfigOf(g.Voters)
+	return len(shown.Voters) > 0 && declared != nil && !slices.Equal(g.ConfigOf(shown.In(g.Group)).Quorums, declared.Quorums)
 }
 
 // hasOtherVoters reports whether a configuration is not the declared one, or is unreadable. The settings of an application are none.

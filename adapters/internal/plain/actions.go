@@ -93,6 +93,7 @@ func (d *decoder) changesRole(c spec.State) {
 		d.testNewTerm()
 	case names.BecomeLeader:
 		d.markOpenVotes(a)
+		d.testLoneWin()
 	}
 	d.requireLeader(a)
 }

@@ -14,7 +14,7 @@ func (d *decoder) noteBootstrap(c spec.State) {
 	if d.l.number[names.SnapshotIndex] > 0 { // etcd-io/raft may start from a snapshot of term 1, without a stored term
 		term = max(term, c.LastTerm)
 	}
-	isOfFirstTerm := term == 1 && c.LastTerm <= 1              // a later one needs the profile
+	isOfFirstTerm := term <= 1 && c.LastTerm <= term           // a later one needs the profile
 	precedesElections := d.c.WholeRun && !d.shared().campaigns // elsewhere, an election may lack its lines
 	if isFirstState && c.LastIndex > 0 && isOfFirstTerm && precedesElections {
 		d.c.Profile.BootstrapTerm = max(d.c.Profile.BootstrapTerm, 1)

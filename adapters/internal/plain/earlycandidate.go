@@ -26,7 +26,13 @@ func (d *decoder) renameEarlyCandidate() {
 			l.role = spec.Follower
 		}
 	case s.hasAnnounced(next - 1): // that election has made it one
-	case l.pre, d.use.announces == spec.Holds && next == s.term+1 && d.isAction() && !l.isAfterStep:
+	case l.pre, next == s.term+1 && d.isAction() && (d.use.announces == spec.Holds && !l.isAfterStep || d.lacksOwnVote()):
 		s.timeouts.earlyCandidateOf, l.role = next, spec.Follower
 	}
+}
+
+// lacksOwnVote reports whether a Timeout shows no vote for its server, in a program with unmarked pre-votes whose elections do.
+func (d *decoder) lacksOwnVote() bool {
+	signs := &d.heads.signs
+	return signs.hasOwnVote && signs.showPreVotes() && d.l.has(names.Vote) && d.named(names.Vote) != d.s
 }

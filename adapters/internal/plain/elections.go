@@ -41,7 +41,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 	s.vote, s.voted = candidate, s.term
 	if candidate != s.id {
 		d.learn(conventions.Votes, true)
-		d.c.serverOf(candidate).backed = max(d.c.serverOf(candidate).backed, s.term)
+		d.noteBacking(d.c.serverOf(candidate), s.term)
 		d.testVoteAfterTimeout()
 	}
 	d.testOwnVote(s, s.term, s.vote)

@@ -26,6 +26,8 @@ func (l *loadable) add(end uint64) {
 	l.ends = append(l.ends[max(len(l.ends)-remembered+1, 0):], end)
 }
 
+func (l *loadable) has(end uint64) bool { return slices.Contains(l.ends, end) }
+
 // noteOfferedSnapshot takes the arrival of a snapshot, unless its server must refuse that.
 func (d *decoder) noteOfferedSnapshot() {
 	l, s := d.l, d.s
@@ -47,6 +49,16 @@ func (d *decoder) noteShownSnapshot() {
 	}
 	if end := d.position(names.SnapshotIndex); end > max(s.lastSnapshot, s.lastApply) {
 		s.loadable.add(end)
+	}
+}
+
+// addLateLoad adds the load of another server's snapshot up to an index, in a term without a leader. A transfer may outlast the term of its sender.
+func (d *decoder) addLateLoad(term, index uint64) {
+	_, exists := d.recall(subject{kind: snapshotAt, index: index})
+	if exists && d.leaderOf(term) == nil && index <= d.shared().committed && index > d.s.commit {
+		_, k := d.keysOfSnapshot()
+		a := d.add(spec.InstallSnapshot)
+		a.Index, a.Term = index, d.l.number[k]
 	}
 }
 

@@ -30,6 +30,9 @@ func (d *decoder) followOpenCopy(commit uint64) {
 	mayTakeEntries := e.Step == names.AppendEntries && e.Receives && !e.Response && l.result != spec.Fails
 	switch {
 	case mayTakeEntries && lacksCopies && l.result == spec.Unknown && !d.showsLogEnd():
+		if l.hasAny(names.Entries, names.Count) && d.countOfRequest() == 0 { // a heartbeat brings no copy
+			break
+		}
 		d.noteOpenCopy()
 		s.openCopy.isHidden = true
 		conventions.NoteHiddenCopy(&d.c.Recording)

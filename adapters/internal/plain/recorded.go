@@ -77,6 +77,7 @@ type recordedState struct {
 // beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
 func (d *decoder) beginRecordedState() {
 	if !d.isRecorded() {
+		d.resumeOnObserve()
 		return
 	}
 	l, was := d.l, d.s.recorded
@@ -107,7 +108,19 @@ func (d *decoder) resumeTerm() {
 	l, s := d.l, d.s
 	leadsAgain := l.role == spec.Leader && s.role == spec.Follower && l.recordedTerm() == s.term
 	if leadsAgain && l.event.Step != names.BecomeLeader && l.event.Step.Topic() != names.OfProcess {
-		d.record(spec.Observe, spec.State{Has: spec.HasTerm | spec.HasRole | logEnd, CurrentTerm: s.term, Role: spec.Leader, LastIndex: s.end, LastTerm: s.endTerm})
+		c := spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term, Role: spec.Leader}
+		if d.isRecorded() {
+			c.Has, c.LastIndex, c.LastTerm = c.Has|logEnd, s.end, s.endTerm
+		}
+		d.record(spec.Observe, c)
+	}
+}
+
+// resumeOnObserve is that for a line without a whole state. Any other action may be the fault of a server that no longer leads.
+func (d *decoder) resumeOnObserve() {
+	l, s := d.l, d.s
+	if l.event.Step == names.Observe && d.isAction() && s.led == s.term && s.restartedIn == s.term {
+		d.resumeTerm()
 	}
 }
 

@@ -106,7 +106,8 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
 	endsOtherwise := d.endsSnapshotOtherwise(index)
-	if !d.isAction() && l.title != "snapshot" { // a program may have another name for its own snapshots
+	cannotBeOwn := s.loadable.has(index) || d.holds(conventions.Writes) && index > s.end && (d.listsLog() || d.endOnLine() == index)
+	if !d.isAction() && l.title != "snapshot" && !cannotBeOwn { // a program may have another name for its own snapshots
 		return false
 	}
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
@@ -116,7 +117,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
 	switch {
-	case !exists, d.leaderOf(term) == nil, !isAhead:
+	case !exists, !isAhead:
 		return false
 	case (d.c.logsEarly || d.actionsPrecede()) && (lags(names.Commit) || lags(names.Applied)), lags(names.OwnLastIndex): // the line has the state before the load
 		d.readLog(&c)
@@ -135,6 +136,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 			d.c.NameOf(s.id), index, s.lastApply))
 	}
 	defaultTerm(&c, term)
+	d.addLateLoad(term, index)
 	d.addLoad(c, index)
 	return true
 }
@@ -149,13 +151,15 @@ func (d *decoder) endsSnapshotOtherwise(index uint64) (differs bool) {
 
 // loadsBeforeCommit adds the load of a snapshot beyond the commit index in c, if the state machine or the log shows it, and reports whether it did.
 func (d *decoder) loadsBeforeCommit(c spec.State, index uint64) bool {
-	showsLoad := d.l.has(names.Applied) || d.endOnLine() > d.s.end || d.showsLogEnd() && d.endOnLine() < d.s.end
-	if !showsLoad || c.CommitIndex < d.s.commit {
+	s := d.s
+	_, term := d.keysOfSnapshot()
+	replacesEntry := s.endTerm != 0 && s.endTerm < d.l.number[term] && c.LastTerm != s.endTerm
+	hasOtherLog := d.endOnLine() > s.end || d.showsLogEnd() && (d.endOnLine() < s.end || replacesEntry)
+	if showsLoad := d.l.has(names.Applied) || hasOtherLog; !showsLoad || c.CommitIndex < s.commit {
 		return false
 	}
-	d.s.loadable.beforeCommit, d.s.lastApply = index, index
+	s.loadable.beforeCommit, s.lastApply = index, index
 	d.takesEntries(c, nil)
-	_, term := d.keysOfSnapshot()
 	d.add(spec.Observe).After = spec.State{ // the two together tell the machine that this is a load
 		Has: spec.HasSnapshot | spec.HasApplied, SnapshotIndex: index, SnapshotTerm: d.l.number[term], AppliedIndex: index,
 	}
@@ -210,6 +214,9 @@ func (d *decoder) passesSnapshot() {
 	installs := isLocal && l.has(names.Index) && d.s.role != spec.Leader
 	c := d.localState()
 	isWholeLog := installs && d.isAction() && c.Role == spec.Follower && c.LastIndex == d.position(names.Index) && c.LastIndex > d.s.end
+	if installs && d.isAction() {
+		d.addLateLoad(d.termOnLine(), d.position(names.Index))
+	}
 	if isWholeLog {
 		d.takesEntries(c, nil)
 	} else {

@@ -90,11 +90,17 @@ func (d *decoder) followYes(m spec.Message) {
 	case m.Type != spec.AppendEntriesResponse, m.Term != copied.term:
 	case !copied.isCut(): // the line of any truncation for those entries is overdue
 		copied.end, copied.overwrites = max(copied.end, min(m.Match, copied.counted)), false
+	case m.Match >= copied.end && d.s.hasShorterRequest(copied.end): // it answers an earlier one
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
 		d.excuseCut()
 	case d.s.hasFrom(m.Term, copied.end): // without an earlier yes, it may have undone a write that failed
 		d.refute(d.needlessCut(), fmt.Sprintf("accepts a request that ends at %d", m.Match))
 	}
+}
+
+// hasShorterRequest reports whether the last request of s has no answer yet, and ends before an index.
+func (s *server) hasShorterRequest(index uint64) bool {
+	return s.request.Type == spec.AppendEntriesRequest && s.request.LogIndex+s.request.Entries < index
 }
 
 // followRefusal takes a follower's no. If it has not acknowledged the removed entries, it has undone a write that failed.

@@ -19,6 +19,7 @@ type signs struct {
 	hasSecondTimeout bool // after one that has left a follower, the election has had a Timeout of its own
 	hasMarks         bool // a message has said whether it is of a pre-vote, so the others are not
 	hasOpenGrant     bool // a grant has lacked its vote
+	hasOwnVote       bool // a Timeout has shown that, so a candidate without it is in a pre-vote
 
 	asked   []attempt // by a Timeout that has left no candidate
 	stood   []attempt // as candidate or leader
@@ -34,7 +35,7 @@ type attempt struct {
 func (s *signs) add(o signs) {
 	s.hasSecondTimeout, s.hasOpenGrant = s.hasSecondTimeout || o.hasSecondTimeout, s.hasOpenGrant || o.hasOpenGrant
 	s.asked, s.granted = append(s.asked, o.asked...), append(s.granted, o.granted...)
-	s.stood, s.hasMarks = append(s.stood, o.stood...), s.hasMarks || o.hasMarks
+	s.stood, s.hasMarks, s.hasOwnVote = append(s.stood, o.stood...), s.hasMarks || o.hasMarks, s.hasOwnVote || o.hasOwnVote
 }
 
 // showPreVotes demands the asker's line too, since a faulty voter may forget a real vote.
@@ -89,10 +90,14 @@ func (d *decoder) LookAhead(head [][]byte) {
 func (s *signs) follow(p *preVoter, server string, l *line) {
 	was, term := *p, l.recordedTerm()
 	shown := fmt.Sprint(term, " ", l.text(names.Vote))
+	isTimeout, votesForItself := l.event.Step == names.Timeout && l.namesAction(), l.text(names.Vote) == server
+	if s.hasOwnVote = s.hasOwnVote || isTimeout && votesForItself; s.hasOwnVote && l.role == spec.Candidate && !votesForItself {
+		l.role = spec.Follower
+	}
 	if *p = (preVoter{}); l.role >= spec.Candidate && !slices.Contains(s.stood, attempt{server, term}) {
 		s.stood = append(s.stood, attempt{server, term})
 	}
-	switch isTimeout := l.event.Step == names.Timeout && l.namesAction(); {
+	switch {
 	case isTimeout && (l.role == spec.Follower || l.role == spec.PreCandidate):
 		s.asked = append(s.asked, attempt{server, term})
 		if l.role == spec.Follower { // a program that names the role may still log its real votes on entry
@@ -131,9 +136,11 @@ func (d *decoder) markPreVote() {
 	}
 	defer d.doubtGrant()
 	if !d.heads.signs.showPreVotes() { // a handler that shows its votes in time needs no further sign
-		asker := d.named(l.first(names.Candidate, names.From))
-		cannotAskForVotes := d.knowsOrder() && asker.stood < max(l.recordedTerm(), 1)
-		l.pre = (d.c.showsVotesInTime || cannotAskForVotes) && l.grantsWithoutVote() && asker.asksAfter(l.recordedTerm())
+		key, term := l.first(names.Candidate, names.From), l.recordedTerm()
+		hasStood := slices.Contains(d.heads.signs.stood, attempt{l.text(key), term})
+		cannotAskForVotes := d.knowsOrder() && d.named(key).stood < max(term, 1)
+		asks := d.named(key).asksAfter(term) || !hasStood && d.asksInOwnFile(key, term)
+		l.pre = (d.c.showsVotesInTime || cannotAskForVotes) && l.grantsWithoutVote() && asks
 		return
 	}
 	switch term := l.recordedTerm(); {
@@ -169,12 +176,17 @@ func (d *decoder) doubtGrant() {
 		return
 	}
 	key, term := l.first(names.Candidate, names.From), l.recordedTerm()
-	mayAsk := func(a attempt) bool { return a.server == l.text(key) && a.term >= term }
-	if d.named(key).asksAfter(term) || !d.knowsOrder() && slices.ContainsFunc(d.heads.signs.asked, mayAsk) {
+	if d.named(key).asksAfter(term) || d.asksInOwnFile(key, term) {
 		g := d.eventAsRead()
 		g.Text = `a grant without "preVote":true is a vote, even if its state lacks that`
 		d.guess(g)
 	}
+}
+
+// asksInOwnFile reports whether the server under a key has such a Timeout in a term or a later one, which the merge may put after this line.
+func (d *decoder) asksInOwnFile(key names.Key, term uint64) bool {
+	mayAsk := func(a attempt) bool { return a.server == d.l.text(key) && a.term >= term }
+	return !d.knowsOrder() && slices.ContainsFunc(d.heads.signs.asked, mayAsk)
 }
 
 // asksAfter reports whether s is in a pre-vote about a term above another.

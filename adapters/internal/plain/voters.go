@@ -27,6 +27,9 @@ func (d *decoder) reconfigures(c spec.State) {
 	conventions.Settle(&d.c.Recording, d.l.aboutVotersOfEntry())
 	leads := d.s.leads(cmp.Or(c.CurrentTerm, d.s.term))
 	d.noteChangeEntry(leads)
+	if leads {
+		d.c.changes++
+	}
 	switch {
 	case !leads:
 	case d.precedesChange():
@@ -40,6 +43,26 @@ func (d *decoder) reconfigures(c spec.State) {
 		d.appendChange(c)
 	}
 }
+
+// testLoneWin doubts a win without another's vote after such changes, if they are too few to have removed all other voters one at a time.
+func (d *decoder) testLoneWin() {
+	s, declared := d.s, d.c.ConfigOf(d.c.Voters)
+	hasOthers := declared != nil && d.c.changes > 0 && d.c.changes+1 < declared.Quorums[0].Len()
+	if hasOthers && s.backed < s.term && d.holds(conventions.Votes) {
+		s.wonAloneIn = s.term
+		d.raise(d.loneWin(s), fmt.Sprintf(`%s wins term %d without another's vote; if it is the only voter by now, add "config" to each state`, d.c.NameOf(s.id), s.term))
+	}
+}
+
+// noteBacking takes another's vote for s in a term. Its line may follow the win.
+func (d *decoder) noteBacking(s *server, term uint64) {
+	if s.backed = max(s.backed, term); s.wonAloneIn == term {
+		conventions.Settle(&d.c.Recording, d.loneWin(s))
+	}
+}
+
+// loneWin names that doubt.
+func (d *decoder) loneWin(s *server) string { return fmt.Sprint("lone win of term ", s.wonAloneIn) }
 
 // precedesChange reports whether the log on the line of a change ends right before its entry, as that of a ClientRequest has.
 func (d *decoder) precedesChange() bool {
