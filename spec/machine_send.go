@@ -100,15 +100,13 @@ func (s *server) ruleOutPendingRequests() {
 	s.logs.set(*s.logs.lastShown(), s.logs.by)
 }
 
-// checkRole checks that s has the role that a step needs, and returns the finding or nil. what names the step: "asks for a vote".
-func (m *Machine) checkRole(s *server, r Role, rule *Rule, what string) *Breach {
-	b := m.breaks(rule, s, s.role.is(r))
-	if b != nil {
+// checkRole checks that s has the role that a step needs. what names the step: "asks for a vote".
+func (m *Machine) checkRole(s *server, r Role, rule *Rule, what string) {
+	if b := m.breaks(rule, s, s.role.is(r)); b != nil {
 		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), what, s.term.Lo.N, s.role.shown, r)
 		b.Allowed = sprintf("becoming %s first", r)
 		m.finish(b, what, FieldAction, FieldRole, FieldTerm)
 	}
-	return b
 }
 
 // mayAnswerBareHeartbeat reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see

@@ -141,7 +141,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 			return
 		}
 		// V06: state[i] = Candidate
-		m.adviseResuming(m.checkRole(s, Candidate, RoleGraph, "becomes leader"), s, after)
+		m.checkRole(s, Candidate, RoleGraph, "becomes leader")
 	}
 	votes := m.recallElection(s)
 	// V07: votesGranted[i] ∈ Quorum

@@ -34,13 +34,6 @@ func (m *Machine) resumeAmongEvents(s *server, c *State) {
 	}
 }
 
-// adviseResuming says how to log that step, if the finding b is about an event that has called it a win. b may be nil.
-func (m *Machine) adviseResuming(b *Breach, s *server, c *State) {
-	if b != nil && m.Group.Plain && m.mayResume(s, c) {
-		b.Help = `if it resumes its term after a restart by design, as in openraft, log that as Observe with "role":"Leader"`
-	}
-}
-
 // resume makes s the leader of its term again, without an election.
 func (m *Machine) resume(s *server, term uint64) {
 	m.noteAssumption("leader-resumes")

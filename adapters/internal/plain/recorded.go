@@ -63,8 +63,6 @@ type recordedState struct {
 	isOfProcess  bool   // its words suggest one
 	saysRestart  bool   // a label beside its action does
 	resignsNext  bool   // it is a Resign that still shows a leader
-	ledUntilStop bool   // its process has ended or begun, and it has led its term until then
-	mayResume    bool   // that process has begun
 	isOutdated   bool   // a later line has had no such state
 	vote         spec.ID
 	snapshot     spec.Entry // its last one
@@ -77,15 +75,11 @@ type recordedState struct {
 // beginRecordedState prepares the current line, and judges a vote that no step can have changed. A whole run does that within the step.
 func (d *decoder) beginRecordedState() {
 	if !d.isRecorded() {
-		d.resumeOnObserve()
 		return
 	}
 	l, was := d.l, d.s.recorded
 	if l.hasNullLog {
 		l.setText(names.Log, "[]")
-	}
-	if was.mayResume && !was.isOutdated {
-		d.resumeTerm()
 	}
 	d.doubtMajority()
 	sendsEntries := l.role == spec.Leader && l.event.Step == names.AppendEntries && !l.event.Receives && !l.event.Response
@@ -100,27 +94,6 @@ func (d *decoder) beginRecordedState() {
 	precedesStep := was.vote != spec.Nil || c.VotedFor == d.s.id && l.role == spec.Follower && l.grantsVote() // a follower does not vote for itself
 	if precedesStep && c.CurrentTerm == was.term && has(&c, spec.HasVote) && c.VotedFor != was.vote {
 		d.record(spec.Observe, c)
-	}
-}
-
-// resumeTerm adds that a leader goes on with its term after a restart, as it may among states. It cannot win that term again.
-func (d *decoder) resumeTerm() {
-	l, s := d.l, d.s
-	leadsAgain := l.role == spec.Leader && s.role == spec.Follower && l.recordedTerm() == s.term
-	if leadsAgain && l.event.Step != names.BecomeLeader && l.event.Step.Topic() != names.OfProcess {
-		c := spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: s.term, Role: spec.Leader}
-		if d.isRecorded() {
-			c.Has, c.LastIndex, c.LastTerm = c.Has|logEnd, s.end, s.endTerm
-		}
-		d.record(spec.Observe, c)
-	}
-}
-
-// resumeOnObserve is that for a line without a whole state. Any other action may be the fault of a server that no longer leads.
-func (d *decoder) resumeOnObserve() {
-	l, s := d.l, d.s
-	if l.event.Step == names.Observe && d.isAction() && s.led == s.term && s.restartedIn == s.term {
-		d.resumeTerm()
 	}
 }
 
@@ -166,8 +139,6 @@ func (d *decoder) followRecordedState() {
 	if d.mayBeRestart() {
 		s.recorded.openLabel, s.recorded.isOfProcess = l.title, restarts
 	}
-	s.recorded.ledUntilStop = restarts && (was.leads || was.ledUntilStop)
-	s.recorded.mayResume = s.recorded.ledUntilStop && l.event.Step != names.Stop
 	s.recorded.hasRequest = l.event.Step == names.AppendEntries || l.event.Step == names.InstallSnapshot
 	if s.recorded.leads && !was.leads {
 		d.noteLateVotes()
