@@ -164,11 +164,9 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			m.allowTruncation(s, term)
 			s.lines.showTruncation(Bound{a.Entries[0].Index, m.by})
 			return
-		case a.writesEntries() && a.Flags&Tentative == 0 && a.shows(HasTerm): // they come from the leader of that term
+		case a.writesEntries() && a.Flags&Tentative == 0 && (a.shows(HasTerm) || s.term.Lo.N == term): // they come from the leader of that term
 			firstTerm = term
 			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
-			m.noteInheritedBy(term, a)
-		case a.writesEntries() && a.Flags&Tentative == 0 && s.term.Lo.N == term: // likewise, since it has entered the highest term
 			m.noteInheritedBy(term, a)
 		}
 	}
