@@ -85,7 +85,8 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	if c := &m.action.After; m.lineIsState && isDeclared && !m.missing.wholeMessages { // no state shows the late request
 		return n >= s.commit.fall.floor || c.Role == Follower && (m.missing.causesOfState || hasOtherLeader(c.CurrentTerm))
 	}
-	if isDeclared && m.missing.implies(ImpliedCommits) && hasOtherLeader(s.term.Lo.N) { // nor need an event
+	mayFollow := max(s.role.shown, m.action.After.Role) <= Follower
+	if isDeclared && m.missing.implies(ImpliedCommits) && mayFollow && hasOtherLeader(s.term.Lo.N) { // nor need an event
 		return true
 	}
 	actsAsLeader := s.leads() || m.commitsAsLeader(s)

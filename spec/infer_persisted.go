@@ -89,9 +89,8 @@ func (m *Machine) promise(q *quorum, s *server) {
 
 // recountQuorums takes s out of the quorums whose vote or copy it has lost in a restart. The others may now be needed.
 func (m *Machine) recountQuorums(s *server) {
-	for i := range m.quorums {
-		q := &m.quorums[i]
-		if s.lines.start > q.by.Ref && q.members.Has(s.id) && m.hasLost(s, q) {
+	for i := 0; i < len(m.quorums) && m.quorums[i].by.Ref < s.lines.start; i++ { // they are in the order of their lines
+		if q := &m.quorums[i]; q.members.Has(s.id) && m.hasLost(s, q) {
 			q.members.Remove(s.id)
 			m.promiseNeeded(q)
 		}

@@ -30,6 +30,9 @@ func (m *Machine) mayHaveKeptTerm(s *server, c *State) bool {
 func (m *Machine) resumeAmongEvents(s *server, c *State) {
 	g := m.Group
 	if c.Role == Leader && (conventions.HasWholeStates(&g.Recording) || g.Plain && g.WholeRun) && m.mayResume(s, c) {
+		for i := range s.logs.all() { // if no line has shown its log, later ones must bear that out
+			s.logs.of[i].noteReaches(m.entriesOfTerm(c.CurrentTerm).End)
+		}
 		m.resume(s, c.CurrentTerm)
 	}
 }

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -92,21 +93,22 @@ func (r *stateReader) followAnnouncement(text []byte) {
 	case now.Role == spec.Follower && r.mayBeginPreVote():
 		r.s.preVoteFor = now.CurrentTerm + 1
 	case r.isAction && now.VotedFor == spec.Nil && r.hasOnlyLabel("VoteAccepted"):
-		candidate := r.g.server(r.g.Find(candidateOn(text)))
+		candidate := r.g.server(r.g.Find(candidateOn(text, r.text(keyServer))))
 		if candidate.preVoteFor == now.CurrentTerm && candidate.CurrentTerm < now.CurrentTerm {
 			conventions.NoteLateVotes(&r.g.Recording)
 		}
 	}
 }
 
-// candidateOn returns the server that a vote is for, or "".
-func candidateOn(line []byte) string {
+// candidateOn returns the other server that a vote is for, or "".
+func candidateOn(line []byte, voter string) string {
+	var all [names.NumKeys]string
 	for name, v := range gjson.ParseBytes(line).ForEach {
-		if k := names.KeyOf(name.Str); k == names.Candidate || k == names.From || k == names.To {
-			return v.String()
+		if v.String() != voter {
+			all[names.KeyOf(name.Str)] = v.String()
 		}
 	}
-	return ""
+	return cmp.Or(all[names.Candidate], all[names.From], all[names.To])
 }
 
 func (r *stateReader) mayBeginPreVote() bool {

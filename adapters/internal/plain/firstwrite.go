@@ -38,13 +38,13 @@ func (d *decoder) placeFirstWrite(index uint64) {
 		return
 	}
 	d.hidesRequests()
-	if !s.hasOpenRequest() && !bringsEntry(s.request, index) || !d.c.Complete { // a missing request would explain it
+	if !s.hasOpenRequest() || !d.c.Complete { // a missing request would explain it
 		return
 	}
 	s.awaitedEntry = index
 	d.raise(unrefusedRequest, fmt.Sprintf("%s writes entries after a request that it must refuse, and no other request follows", d.c.NameOf(s.id)))
 	showsExtent := d.l.hasCommand() || d.l.hasAny(names.Entries, names.Count) // a bare index may only begin a batch
-	if showsExtent && s.hasOpenRequest() {                                    // otherwise the request is stale
+	if showsExtent {
 		d.addExcuse(d.ownAction(unrefusedRequest), conventions.UnwrittenCopy, fmt.Sprintf("server %s wrote entry %d; its request has only entries after %d, which it lacks",
 			d.c.NameOf(s.id), index, s.request.LogIndex))
 	}
@@ -83,14 +83,11 @@ func (s *server) lacksPrev() bool {
 // confirmFirstWrite takes the next request m of a server. It explains that write if it has the entry, and the last request has got no yes.
 func (d *decoder) confirmFirstWrite(m spec.Message) {
 	s := d.s
-	if bringsEntry(m, s.awaitedEntry) && s.request.Entries > 0 {
+	bringsEntry := m.LogIndex < s.awaitedEntry && s.awaitedEntry <= m.LogIndex+m.Entries
+	if bringsEntry && s.request.Entries > 0 {
 		conventions.Settle(&d.c.Recording, unrefusedRequest)
 	}
 	s.awaitedEntry = 0
-}
-
-func bringsEntry(request spec.Message, index uint64) bool {
-	return request.LogIndex < index && index <= request.LogIndex+request.Entries
 }
 
 // firstWritten returns the index at which the write on a line begins, or 0 if it hides that. entries is nil if it only counts them.

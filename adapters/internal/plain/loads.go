@@ -26,8 +26,6 @@ func (l *loadable) add(end uint64) {
 	l.ends = append(l.ends[max(len(l.ends)-remembered+1, 0):], end)
 }
 
-func (l *loadable) has(end uint64) bool { return slices.Contains(l.ends, end) }
-
 // noteOfferedSnapshot takes the arrival of a snapshot, unless its server must refuse that.
 func (d *decoder) noteOfferedSnapshot() {
 	l, s := d.l, d.s

@@ -52,13 +52,17 @@ func (d *decoder) followOpenCopy(commit uint64) {
 func (d *decoder) noteOpenCopy() {
 	open, sender := &d.s.openCopy, d.named(names.From).id
 	open.isLast = false
+	var latest *server
 	for _, leader := range d.c.servers {
 		if leader.led >= max(d.s.term, open.term, 1) && cmp.Or(sender, leader.id) == leader.id {
-			*open = openCopy{term: leader.led, reach: d.highestOffer(leader), isLast: true}
+			*open, latest = openCopy{term: leader.led, isLast: true}, leader
 		}
 	}
-	if d.l.has(names.PrevIndex) && d.l.hasAny(names.Entries, names.Count) {
+	switch {
+	case d.l.has(names.PrevIndex) && d.l.hasAny(names.Entries, names.Count):
 		open.reach = d.position(names.PrevIndex) + d.countOfRequest()
+	case latest != nil:
+		open.reach = d.highestOffer(latest)
 	}
 }
 

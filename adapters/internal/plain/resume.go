@@ -18,7 +18,7 @@ type resumption struct {
 // followResumption takes each line of a server, before which that has had a role.
 func (d *decoder) followResumption(was spec.Role) {
 	step, r := d.l.event.Step, &d.s.resumption
-	r.ledUntilStop = step.Topic() == names.OfProcess && (was == spec.Leader || r.ledUntilStop)
+	r.ledUntilStop = (was == spec.Leader || r.ledUntilStop) && step.Topic() == names.OfProcess
 	r.mayResume = r.ledUntilStop && step != names.Stop
 }
 

@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters/internal/names"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -106,8 +107,9 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
 	endsOtherwise := d.endsSnapshotOtherwise(index)
-	cannotBeOwn := s.loadable.has(index) || d.holds(conventions.Writes) && index > s.end && (d.listsLog() || d.endOnLine() == index)
-	if !d.isAction() && l.title != "snapshot" && !cannotBeOwn { // a program may have another name for its own snapshots
+	cannotBeOwn := d.holds(conventions.Writes) && index > s.end && (d.listsLog() || d.endOnLine() == index)
+	namesOwn := !d.isAction() && l.title != "snapshot" // a program may have another name for its own snapshots
+	if namesOwn && !cannotBeOwn {
 		return false
 	}
 	hasJustStored := s.recorded.snapshot.Index == index // that line has had the new commit index
@@ -117,7 +119,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	s.lastSnapshot = max(s.lastSnapshot, index)
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
 	switch {
-	case !exists, !isAhead:
+	case !exists, !isAhead, d.leaderOf(term) == nil && (s.role > spec.Follower || index <= s.end):
 		return false
 	case (d.c.logsEarly || d.actionsPrecede()) && (lags(names.Commit) || lags(names.Applied)), lags(names.OwnLastIndex): // the line has the state before the load
 		d.readLog(&c)
@@ -134,6 +136,9 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
 			d.c.NameOf(s.id), index, s.lastApply))
+	}
+	if namesOwn && !slices.Contains(s.loadable.ends, index) { // no line has offered it
+		d.raise("load", fmt.Sprintf("%s takes a snapshot up to %d, beyond its log; if it has loaded a leader's, log that as Snapshot", d.c.NameOf(s.id), index))
 	}
 	defaultTerm(&c, term)
 	d.addLateLoad(term, index)

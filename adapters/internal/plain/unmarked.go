@@ -136,11 +136,9 @@ func (d *decoder) markPreVote() {
 	}
 	defer d.doubtGrant()
 	if !d.heads.signs.showPreVotes() { // a handler that shows its votes in time needs no further sign
-		key, term := l.first(names.Candidate, names.From), l.recordedTerm()
-		hasStood := slices.Contains(d.heads.signs.stood, attempt{l.text(key), term})
-		cannotAskForVotes := d.knowsOrder() && d.named(key).stood < max(term, 1)
-		asks := d.named(key).asksAfter(term) || !hasStood && d.asksInOwnFile(key, term)
-		l.pre = (d.c.showsVotesInTime || cannotAskForVotes) && l.grantsWithoutVote() && asks
+		asker := d.named(l.first(names.Candidate, names.From))
+		cannotAskForVotes := d.knowsOrder() && asker.stood < max(l.recordedTerm(), 1)
+		l.pre = (d.c.showsVotesInTime || cannotAskForVotes) && l.grantsWithoutVote() && asker.asksAfter(l.recordedTerm())
 		return
 	}
 	switch term := l.recordedTerm(); {
@@ -176,17 +174,12 @@ func (d *decoder) doubtGrant() {
 		return
 	}
 	key, term := l.first(names.Candidate, names.From), l.recordedTerm()
-	if d.named(key).asksAfter(term) || d.asksInOwnFile(key, term) {
+	mayAsk := func(a attempt) bool { return a.server == l.text(key) && a.term >= term }
+	if d.named(key).asksAfter(term) || !d.knowsOrder() && slices.ContainsFunc(d.heads.signs.asked, mayAsk) {
 		g := d.eventAsRead()
 		g.Text = `a grant without "preVote":true is a vote, even if its state lacks that`
 		d.guess(g)
 	}
-}
-
-// asksInOwnFile reports whether the server under a key has such a Timeout in a term or a later one, which the merge may put after this line.
-func (d *decoder) asksInOwnFile(key names.Key, term uint64) bool {
-	mayAsk := func(a attempt) bool { return a.server == d.l.text(key) && a.term >= term }
-	return !d.knowsOrder() && slices.ContainsFunc(d.heads.signs.asked, mayAsk)
 }
 
 // asksAfter reports whether s is in a pre-vote about a term above another.

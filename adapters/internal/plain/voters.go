@@ -49,20 +49,21 @@ func (d *decoder) testLoneWin() {
 	s, declared := d.s, d.c.ConfigOf(d.c.Voters)
 	hasOthers := declared != nil && d.c.changes > 0 && d.c.changes+1 < declared.Quorums[0].Len()
 	if hasOthers && s.backed < s.term && d.holds(conventions.Votes) {
-		s.wonAloneIn = s.term
-		d.raise(d.loneWin(s), fmt.Sprintf(`%s wins term %d without another's vote; if it is the only voter by now, add "config" to each state`, d.c.NameOf(s.id), s.term))
+		d.raise(loneWin(s, s.term), fmt.Sprintf(`%s wins term %d without another's vote; if it is the only voter by now, add "config" to each state`, d.c.NameOf(s.id), s.term))
 	}
 }
 
 // noteBacking takes another's vote for s in a term. Its line may follow the win.
 func (d *decoder) noteBacking(s *server, term uint64) {
-	if s.backed = max(s.backed, term); s.wonAloneIn == term {
-		conventions.Settle(&d.c.Recording, d.loneWin(s))
+	if s.backed = max(s.backed, term); d.c.changes > 0 {
+		conventions.Settle(&d.c.Recording, loneWin(s, term))
 	}
 }
 
 // loneWin names that doubt.
-func (d *decoder) loneWin(s *server) string { return fmt.Sprint("lone win of term ", s.wonAloneIn) }
+func loneWin(s *server, term uint64) string {
+	return fmt.Sprint("lone win of ", s.id, " in term ", term)
+}
 
 // precedesChange reports whether the log on the line of a change ends right before its entry, as that of a ClientRequest has.
 func (d *decoder) precedesChange() bool {
