@@ -85,7 +85,12 @@ func (d *decoder) testLeadersEntries() {
 // testCreatedEntry is [decoder.testLeadersEntries] for the Append of a command. A leader's no-op needs no line, but each of its commands has one.
 func (d *decoder) testCreatedEntry() {
 	l, s := d.l, d.s
-	if l.event.Step != names.Append || !d.isAction() || !l.hasCommand() || l.number[names.EntryTerm] != s.term {
+	if l.event.Step != names.Append || !d.isAction() {
+		return
+	}
+	last := s.appended.last
+	listsCommand := last.Kind == spec.Command && last.Term == s.term && last.Index == s.end
+	if !listsCommand && (!l.hasCommand() || l.number[names.EntryTerm] != s.term) {
 		return
 	}
 	leader := d.leaderOf(s.term)
