@@ -87,14 +87,15 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// testdata/actions has runs of cowsql/raft 0.22.1, etcd-io/raft 3.7.0, hashicorp/raft 1.8.0, MicroRaft 0.9, openraft 0.9.26, SOFAJRaft 1.4.1 and
-// willemt/raft at e428eeb, with one line for each action. They are named likewise. These faults were not planted:
+// testdata/actions has runs of cowsql/raft 0.22.1, etcd-io/raft 3.7.0, hashicorp/raft 1.8.0, MicroRaft 0.9, NuRaft at 063bb93, openraft 0.9.26,
+// SOFAJRaft 1.4.1 and willemt/raft at e428eeb, with one line for each action. They are named likewise. These faults were not planted:
 //
 //   - cowsql/raft answers a stale snapshot with an uninitialised index, and its leader commits by that.
+//   - NuRaft commits an earlier term's entry by counting copies. With its example store, it keeps conflicting entries after a snapshot.
 //   - MicroRaft repeats a grant without comparing the logs again, and SOFAJRaft takes an entry between that comparison and its grant.
 //   - In SOFAJRaft, a leader that hands over enters the next term before its successor does.
 //
-// Only the first can lose data, but raft.tla allows none of them.
+// Those of MicroRaft and SOFAJRaft lose no data, but raft.tla does not allow them.
 func TestActionsOfLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
 	require.NotEmpty(t, files)

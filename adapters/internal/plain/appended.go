@@ -33,10 +33,16 @@ func (d *decoder) noteAppended(entries []spec.Entry) {
 			reach.Index = cmp.Or(a.last.Index, spec.Any)
 		}
 	}
+	d.noteReach(reach)
+}
+
+// noteReach takes an entry that the log of the current server may have.
+func (d *decoder) noteReach(reach spec.Entry) {
+	a := &d.s.appended
 	if !a.mayHave(reach) {
 		a.reach = reach
 	}
-	if a.owed.Index != 0 && a.mayHave(a.owed) { // the line of the write was late
+	if a.owed.Index != 0 && a.mayHave(a.owed) { // the line of the write was late, or a crash has lost it
 		conventions.Settle(&d.c.Recording, d.ownAction(unwrittenYes))
 		a.owed = spec.Entry{}
 	}

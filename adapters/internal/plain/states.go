@@ -280,6 +280,9 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		}
 	}
 	d.rememberEnd(c)
+	if has(&c, spec.HasLastIndex) {
+		d.noteReach(spec.Entry{Index: c.LastIndex, Term: cmp.Or(c.LastTerm, d.shared().highestTerm)})
+	}
 	d.followOwnVote(a)
 	d.confirmEffect(&c)
 }
@@ -345,6 +348,7 @@ func (d *decoder) observe(c spec.State) {
 	a := d.step(spec.Observe, c)
 	if l.isStated() && l.hasAny(names.EntryTerm, names.Entries) { // as in the native format, it has written them
 		a.Entries = append(a.Entries, d.newEntries()...)
+		d.noteAppended(a.Entries)
 	}
 }
 
