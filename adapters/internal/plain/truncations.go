@@ -72,7 +72,7 @@ func (d *decoder) testConflict(term, from uint64) {
 	if from > copied.end {
 		return
 	}
-	copied.cutFrom, copied.isCutShort = max(from, 1), d.s.hasShorterRequest(copied.end)
+	copied.cutFrom, copied.isCutShort = max(from, 1), d.s.request.Entries > 0 && !d.s.isAskedFor(copied.end)
 	name := d.c.NameOf(d.s.id)
 	if d.shared().highestTerm <= term { // otherwise the line may precede the change of its term, and only an answer rules that out
 		d.raise(d.needlessCut(), fmt.Sprintf("%s removes entry %d, which matches the log of its leader, and does not write it again", name, copied.end))
@@ -91,7 +91,7 @@ func (d *decoder) followYes(m spec.Message) {
 	case m.Type != spec.AppendEntriesResponse, m.Term != copied.term:
 	case !copied.isCut(): // the line of any truncation for those entries is overdue
 		copied.end, copied.overwrites = max(copied.end, min(m.Match, copied.counted)), false
-	case m.Match >= copied.end && copied.isCutShort && d.s.hasShorterRequest(copied.end): // it answers an earlier one
+	case m.Match >= copied.end && copied.isCutShort && !d.s.isAskedFor(copied.end): // it answers an earlier request
 	case m.Has&spec.MsgMatch == 0, m.Match >= copied.end:
 		d.excuseCut()
 	case d.s.hasFrom(m.Term, copied.end): // without an earlier yes, it may have undone a write that failed
@@ -99,9 +99,9 @@ func (d *decoder) followYes(m spec.Message) {
 	}
 }
 
-// hasShorterRequest reports whether the last request of s has no answer yet, and its entries end before an index.
-func (s *server) hasShorterRequest(index uint64) bool {
-	return s.request.Entries > 0 && s.request.LogIndex+s.request.Entries < index
+// isAskedFor reports whether the last request of s has no answer yet, and reaches an index.
+func (s *server) isAskedFor(index uint64) bool {
+	return s.request.LogIndex+s.request.Entries >= index
 }
 
 // followRefusal takes a follower's no. If it has not acknowledged the removed entries, it has undone a write that failed.
