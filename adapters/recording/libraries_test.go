@@ -95,7 +95,7 @@ func TestLibraries(t *testing.T) {
 //   - MicroRaft repeats a grant without comparing the logs again, and SOFAJRaft takes an entry between that comparison and its grant.
 //   - In SOFAJRaft, a leader that hands over enters the next term before its successor does.
 //
-// Those of MicroRaft and SOFAJRaft lose no data, but raft.tla does not allow them.
+// Those of MicroRaft and SOFAJRaft lost no data in these runs, but raft.tla does not allow them.
 func TestActionsOfLibraries(t *testing.T) {
 	files, _ := filepath.Glob("testdata/actions/*.ndjson.gz")
 	require.NotEmpty(t, files)
