@@ -23,6 +23,7 @@ type lines struct {
 	sent             sent
 	answers          answerBook
 	sends            sendBook
+	lastCommit       lastCommit
 	serversWithLines int  // how many servers have lines
 	hasNumberGap     bool // a server's line numbers have revealed a gap
 	lost             bool // lines of any server are missing before the next one that is replayed
@@ -72,6 +73,7 @@ type writer struct {
 	heard          heard  // what others received from it before its first line
 	termBeforeWipe uint64 // its term before it restarted empty; 0 once its next term is known
 	past           past   // set while it is cut off from the history of its group
+	offer          offer
 	circle         circle // with whom it exchanges messages
 
 	known       bool         // it has lines, or a configuration names it
@@ -149,6 +151,9 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	case spec.Timeout, spec.BecomePreCandidate:
 		t.countCampaign(a.Kind)
 		l.signs.campaigned = true
+	}
+	if l.group.WholeRun && !l.group.Apart {
+		l.lastCommit.follow(w, a)
 	}
 	if beside := hidden.BesideOf(a); beside != nil && replay {
 		l.checkMessagesOfState(a, beside)

@@ -22,7 +22,7 @@ func (m *Machine) claimCommittedEntry(s *server, n uint64, quorum Truth, final b
 	if !known {
 		return
 	}
-	s.commits.record(now)
+	s.commits.record(now, m.Lineage.Run(at.Run).Term)
 	term := now.term
 	leads := s.leads()
 	// How has s learned of the commit?

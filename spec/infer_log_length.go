@@ -55,7 +55,9 @@ func (m *Machine) commitsAsLeader(s *server) bool {
 // if s had never stored or acknowledged those entries. If each acknowledgement has a line, [Machine.checkLogsReadBack] decides instead.
 func (m *Machine) followFormerCommit(s *server, a *Action) {
 	former, end := s.commits.former, a.After.LastIndex
-	lacksCommitted := end < former.N && a.After.Has&HasLastIndex != 0
+	newest, last := s.commits.newest, a.After.lastTerm()
+	hasOlderEntries := s.commits.highest.N < newest.index && newest.index <= former.N && last != 0 && last < newest.term // as if it had undone a truncation
+	lacksCommitted := (end < former.N || hasOlderEntries) && a.After.Has&HasLastIndex != 0
 	showsStoredLog := a.Stored != nil && a.Stored.Has&HasLastIndex != 0
 	diskIsKnown := !m.missing.byDesign(ShowsSends) || showsStoredLog
 	if !lacksCommitted || diskIsKnown {
@@ -75,7 +77,12 @@ func (m *Machine) reportLostFormerCommit(s *server, former Bound, end uint64) {
 	m.because(b, former.By, sprintf("commit %d", m.written(former.N)))
 	m.becauseRestart(b, s)
 	b.Allowed = sprintf("a log that ends at %d or later", m.written(former.N))
-	if log, isKnown := m.committedLog(s, end+1); isKnown && m.hasAcknowledged(s, log, end+1) {
+	if end >= former.N {
+		lost := m.position(s.commits.newest.index, s.commits.newest.term)
+		b.Message = sprintf("the log of server %s ends at %s after a restart; it had committed %s", m.Name(s.id), m.position(end, m.action.After.LastTerm), lost)
+		b.Allowed = "a log that has " + lost
+	}
+	if log, isKnown := m.committedLog(s, end+1); isKnown && end < former.N && m.hasAcknowledged(s, log, end+1) {
 		m.because(b, s.stored.arrival, "receives its acknowledgement")
 	} else {
 		b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")

@@ -157,14 +157,15 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 	omitsCopies := !m.hasConvention(conventions.FollowerLogs) && (m.MaxCommit > 0 || m.missing.implies(ImpliedCopies))
 	firstTerm := s.term.Lo.N
 	if m.showsEveryWrite() { // then only the line of a write or a truncation changes the log
+		knowsTerm := a.shows(HasTerm) || s.term.Lo.N == term
 		switch {
 		case !a.mayTakeEntries():
 			return
-		case a.truncates() && a.shows(HasTerm):
+		case a.truncates() && knowsTerm:
 			m.allowTruncation(s, term)
 			s.lines.showTruncation(Bound{a.Entries[0].Index, m.by})
 			return
-		case a.writesEntries() && a.Flags&Tentative == 0 && (a.shows(HasTerm) || s.term.Lo.N == term): // they come from the leader of that term
+		case a.writesEntries() && a.Flags&Tentative == 0 && knowsTerm: // they come from the leader of that term
 			firstTerm = term
 			m.checkAppendsAfterPrev(s, &a.Entries[0], term)
 			m.noteInheritedBy(term, a)

@@ -37,8 +37,15 @@ func (m *Machine) followLeaderCommits(s *server, a *Action) {
 // Otherwise a new leader may just be repeating what it has learned as follower.
 func (m *Machine) noteLeaderCommit(s *server, n uint64) {
 	term := s.term.Lo.N
-	previousWasShown := m.followersShowCommits || s.commits.asLeader.term == term
-	s.commits.noteAsLeader(leaderCommit{Bound: Bound{n, m.by}, term: term, isRise: previousWasShown})
+	now := leaderCommit{Bound: Bound{n, m.by}, term: term}
+	now.isRise = m.followersShowCommits || s.commits.asLeader.term == term || m.exceedsEarlierLeaders(now)
+	s.commits.noteAsLeader(now)
+}
+
+// exceedsEarlierLeaders reports whether the earlier leaders of a whole run have logged their commits, and none has reached c.
+func (m *Machine) exceedsEarlierLeaders(c leaderCommit) bool {
+	anyCommit := leaderCommit{Bound: Bound{N: 1}, term: c.term}
+	return !m.missing.causes && m.earlierLeaderCommit(anyCommit).N != 0 && m.earlierLeaderCommit(c).N == 0
 }
 
 // checkHasCommittedOwnEntry checks the last commit of a leader that takes a request.
@@ -50,6 +57,9 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	// The entry is from an earlier term if an earlier leader has committed it, or if it precedes the first entry of this term.
 	earlier := m.earlierLeaderCommit(last)
 	if earlier.N == 0 && last.N >= m.firstIndexOfOwnTerm(s) {
+		return
+	}
+	if m.hasSpreadOwnEntry(s) {
 		return
 	}
 	b := m.broken(CommitCurrentTerm, s)
@@ -66,6 +76,13 @@ func (m *Machine) checkHasCommittedOwnEntry(s *server) {
 	b.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", m.written(last.N), last.term)
 	b.Doubt("the line names one of several entries that were committed together; then call its value index, and not commitIndex")
 	m.finish(b, "takes the next request")
+}
+
+// hasSpreadOwnEntry reports whether a majority of the declared voters has an entry of the term that s leads. It may then commit any part of
+// its log up to there, as one does that stops at each change of the voters.
+func (m *Machine) hasSpreadOwnEntry(s *server) bool {
+	voters, first := m.Group.ConfigOf(m.Group.Voters), m.firstIndexOfOwnTerm(s)
+	return voters != nil && first != 0 && !s.unseen.answers && voters.Quorum(s.tally.holders(first))
 }
 
 // earlierLeaderCommit returns a commit of an earlier term that includes c, or zero.

@@ -134,6 +134,10 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
 	case RestartKeepsLog:
 		b.Message = sprintf("the log of server %s ends at %s after a restart; it had %s", name, last, had)
+		if proof := s.disk.proof; proof.Index != 0 && proof.Index < s.logs.lastShown().End { // that end is only the one on this line
+			b.Message = sprintf("the log of server %s ends at %s after a restart; it had stored %s", name, last, m.TipText(proof))
+			b.Allowed = "a log that has " + m.TipText(proof)
+		}
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 	case PrevMatch:
 		b.Message = sprintf("server %s accepted entries that follow %s, and its log now ends at %s; before, it ended at %s and did not have that entry",

@@ -1,5 +1,7 @@
 package spec
 
+import "cmp"
+
 // This file checks the requests that a leader sends after it has stepped down; see [Profile.SendsAfterStepDown]. Such a request is
 // merely a delayed message if the server could have built it while it led. An entry or a commit index that it has learned since is
 // dangerous, because the receiver may still be in the old term.
@@ -154,11 +156,18 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 			return false
 		}
 		showsRequests := m.missing.impliedMessages && !m.missing.implies(ImpliedEntries|ImpliedCommits) && !m.missing.causes
-		isImpossible := m.action.After.Role == Candidate && msg.LogTerm >= msg.Term // a candidate has no entry of its own term
+		// A candidate has no entry of its own term, and has removed none since it built its request.
+		isImpossible := m.action.After.Role == Candidate && (msg.LogTerm >= msg.Term || m.action.After.isBehind(msg))
 		mayHaveFollowed := (!showsRequests || s.commit.toldInTerm >= msg.Term) && !isImpossible
 		return !s.role.possible.has(Candidate) || m.leaderOf(msg.Term) != Nil && mayHaveFollowed
 	}
 	return false
+}
+
+// isBehind reports whether a state shows a log that is less up to date than the one which a request for a vote offers.
+func (c *State) isBehind(request *Message) bool {
+	const end = HasLastIndex | HasLastTerm
+	return c.Has&end == end && cmp.Or(cmp.Compare(c.LastTerm, request.LogTerm), cmp.Compare(c.LastIndex, request.LogIndex)) < 0
 }
 
 // mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.

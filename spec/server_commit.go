@@ -110,8 +110,11 @@ type commitHistory struct {
 	lacksTerm bool  // no line has shown in which term it had highest. A commit binds only the leaders of later terms
 
 	recorded commitment   // the last commit at a known entry, which has become a fact
+	newest   entryID      // the first such entry of the latest term among them, also before a restart
 	asLeader leaderCommit // only where messages are implied
 }
+
+type entryID struct{ index, term uint64 }
 
 // restart makes the highest commit index the former one.
 func (h *commitHistory) restart() {
@@ -120,7 +123,7 @@ func (h *commitHistory) restart() {
 }
 
 // forget is for lost lines and for a wiped disk.
-func (h *commitHistory) forget() { h.highest, h.former = Bound{}, Bound{} }
+func (h *commitHistory) forget() { h.highest, h.former, h.newest = Bound{}, Bound{}, entryID{} }
 
 // dropHighest and dropFormer follow a finding, so that later lines do not repeat it.
 func (h *commitHistory) dropHighest() { h.highest = Bound{} }
@@ -132,7 +135,12 @@ func (h *commitHistory) note(commit Bound, showsHighest, termIsKnown bool) {
 	h.highest.raise(commit.N, commit.By)
 }
 
-func (h *commitHistory) record(c commitment) { h.recorded = c }
+// record takes a commit whose last entry has some term.
+func (h *commitHistory) record(c commitment, entryTerm uint64) {
+	if h.recorded = c; entryTerm > h.newest.term {
+		h.newest = entryID{c.index, entryTerm}
+	}
+}
 
 // noteAsLeader takes a leader's commit index, unless the server has had it before.
 func (h *commitHistory) noteAsLeader(c leaderCommit) {

@@ -106,7 +106,7 @@ func (d *decoder) requireLeader(a *spec.Action) {
 	if !d.s.owesResign {
 		setRole(&a.Before, spec.Leader)
 	}
-	d.s.owesResign = false
+	d.s.owesResign, d.s.resignedIn = false, d.s.led
 }
 
 // testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
@@ -120,6 +120,9 @@ func (d *decoder) testNewTerm() {
 			sender.quotedTerm = max(sender.quotedTerm, s.term)
 		}
 		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
+	case showsSends && d.c.Counted && sender.hasJustEntered && sender.role == spec.Candidate && sender.term == s.term: // its next line may be that send
+		sender.quotedTerm = s.term
+		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, which has sent nothing since its Timeout", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
 		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
 	}
@@ -163,7 +166,7 @@ func (d *decoder) ownAction(action string) string {
 	return action + " of " + d.c.NameOf(d.s.id)
 }
 
-// testCommitter doubts a commit of a leader that has restarted. The machine would assume that it has counted before its crash.
+// testCommitter doubts a commit of a leader that has resigned or restarted. The machine would assume that it has counted before that.
 // It may read back an earlier index, but not under an action that only leaders take in a log with their requests.
 func (d *decoder) testCommitter(c spec.State) {
 	s := d.s
@@ -172,7 +175,9 @@ func (d *decoder) testCommitter(c spec.State) {
 	if d.c.hasSent(spec.AppendEntriesRequest) && !d.use.ofFollowers {
 		readBack = 0
 	}
-	if hasRestarted && d.isAction() && c.CommitIndex > max(readBack, min(s.loadedCommit, s.highestCommit)) {
+	readsBack := c.CommitIndex <= max(readBack, min(s.loadedCommit, s.highestCommit))
+	countsAfterResign := s.resignedIn == c.CurrentTerm && s.role == spec.Follower && c.CommitIndex > max(d.shared().committed, d.c.sentCommit)
+	if d.isAction() && (hasRestarted && !readsBack || countsAfterResign && s.led != 0) {
 		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
 	}
 }
@@ -216,6 +221,32 @@ func (d *decoder) testFirstAcknowledgement(x *exchange) {
 	if isFirst && needsOthers && !mayFollowOthers && !d.c.commitsOnArrival && s.commit > s.inherited && x.result == spec.Holds {
 		d.raise("early commit", fmt.Sprintf("%s has committed entry %d before its first acknowledgement arrives; if that line is written late, write it before the commit",
 			d.c.NameOf(s.id), s.commit))
+	}
+}
+
+const unheardCommit = "unheard commit"
+
+// testUnheardCommit doubts the first commit of a run in which all messages have lines, except the arrival of any acknowledgement. A second
+// one shows that the program logs none. c is the state on the line.
+func (d *decoder) testUnheardCommit(c spec.State) {
+	s := d.s
+	if !d.isAction() || !s.leads(c.CurrentTerm) || c.CommitIndex <= s.commit {
+		return
+	}
+	if d.shared().committed != 0 {
+		d.settleUnheardCommit()
+		return
+	}
+	logsMessages := d.holds(conventions.VoteReceipts) && d.c.hasSent(spec.AppendEntriesRequest) && d.c.hasSent(spec.AppendEntriesResponse)
+	if logsMessages && !slices.ContainsFunc(d.c.servers, func(o *server) bool { return o.writes.arrivedIn != 0 }) {
+		d.raise(unheardCommit, fmt.Sprintf("%s commits entry %d, and no acknowledgement has arrived; log HandleAppendEntriesResponse too", d.c.NameOf(s.id), c.CommitIndex))
+	}
+}
+
+// settleUnheardCommit ends that doubt, unless only the acknowledgements that arrive have come to count.
+func (d *decoder) settleUnheardCommit() {
+	if !d.holds(conventions.AckReceipts) {
+		conventions.Settle(&d.c.Recording, unheardCommit)
 	}
 }
 

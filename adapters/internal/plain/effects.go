@@ -345,7 +345,8 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 	case names.Timeout: // it may still have been a candidate
 		return early.Has == spec.HasRole && early.Role == spec.Candidate && d.l.role != spec.Follower
 	}
-	return early.Role == spec.Candidate && d.use.followsWrite() && d.l.event.IsMessage() // it steps down before it writes
+	isOnlySign := d.l.title == early.title && d.use.showsBefore == spec.HasRole                          // a second request would have ended that role anyway
+	return early.Role == spec.Candidate && d.l.event.IsMessage() && (d.use.followsWrite() || isOnlySign) // it steps down before it writes
 }
 
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.

@@ -45,15 +45,14 @@ func (d *decoder) testTermHasElection() {
 	if d.isLabelled() { // a whole state may call it "term"
 		term = l.recordedTerm()
 	}
+	defer d.testSkippedTerm(term)                            // the first doubt of a line is the one that is shown
 	showsCampaign := l.has(names.MessageTerm) && !e.Response // a request proves an election; an answer may only pass a term on
 	if term <= max(d.shared().highestTerm, 1) || showsCampaign || l.role > spec.Follower || !d.isAction() {
 		return
 	}
 	bringsTerm := !l.pre && (e.Step == names.RequestVote || e.Step == names.AppendEntries)
 	follows := l.stepsDown() || e.Receives && bringsTerm
-	showsEachElection := d.c.Counted && d.c.isReadFromStart && d.shared().campaigns
-	mayHaveBegun := term <= d.shared().blindTerm || d.c.announcersOf(term) > 0
-	if !follows || !showsEachElection || mayHaveBegun {
+	if !follows || !d.lacksElection(term) {
 		return
 	}
 	d.raise(electionOf(term), fmt.Sprintf("%s enters term %d, in which no line shows a candidate", d.c.NameOf(d.s.id), term))
@@ -65,6 +64,20 @@ func (d *decoder) testTermHasElection() {
 		d.awaitElection(missingElection{term, possible}, conventions.UncausedTerm,
 			fmt.Sprintf("server %s entered term %d, in which no server had begun an election", d.c.NameOf(d.s.id), term))
 	}
+}
+
+// testSkippedTerm doubts an action that changes the role, if it enters a term and no server has been in the one before.
+func (d *decoder) testSkippedTerm(term uint64) {
+	entersTerm := d.l.event.Step == names.Timeout && !d.l.pre || d.l.stepsDown()
+	if entersTerm && term > d.shared().highestTerm+1 && d.isAction() && d.lacksElection(term-1) {
+		d.raise(electionOf(term-1), fmt.Sprintf("%s enters term %d, and no line shows a candidate in term %d", d.c.NameOf(d.s.id), term, term-1))
+	}
+}
+
+// lacksElection reports whether no election of a term that is new to the cluster can have begun, since it would have had a line.
+func (d *decoder) lacksElection(term uint64) bool {
+	showsEachElection := d.c.Counted && d.c.isReadFromStart && d.shared().campaigns
+	return showsEachElection && term > d.shared().blindTerm && d.c.announcersOf(term) == 0
 }
 
 // testVoteHasCandidate takes a whole state with a new vote.

@@ -77,6 +77,9 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
 		s.campaigned = 0
 	case !d.isOwnVoteOpen():
+		if a.Kind == spec.Timeout && cmp.Or(c.VotedFor, s.id) != s.id && d.isAction() && d.followsTimeout() { // the machine would assume a request of that rival
+			d.raise("kept vote", fmt.Sprintf("%s begins its election with a vote for %s", d.c.NameOf(s.id), d.c.NameOf(c.VotedFor)))
+		}
 	case lacksVote && c.Role == spec.Candidate:
 		d.learnOwnVote(false)
 	case a.Kind == spec.Timeout && c.VotedFor == s.id, a.Kind == spec.BecomeLeader && d.winsByUnloggedVote():
