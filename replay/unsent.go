@@ -23,8 +23,8 @@ type sendBook struct {
 	unsent  map[uint64]receipt // by fingerprint
 	held    map[spec.ID]uint64 // the highest index that each server has sent or acknowledged
 
-	showsStale    [spec.NumMessageTypes]bool // by the type of its answer: a request of an earlier term has had a line
-	answersItself [spec.NumMessageTypes]bool // a server has sent one to itself
+	showsStale    [spec.NumMessageTypes]bool     // by the type of its answer: a request of an earlier term has had a line
+	answersItself [spec.NumMessageTypes]spec.Set // the servers that have sent one to themselves
 }
 
 // kindOfSend is what the sends of one kind have shown; see [kindOf].
@@ -109,7 +109,7 @@ func (l *lines) followTransit(t *transit, term uint64) {
 			b.add(outcome(&m, m.Success))
 		}
 		if m.To == m.From {
-			b.answersItself[m.Type] = isAnswer
+			b.answersItself[m.Type].Add(m.From)
 			maps.DeleteFunc(b.unsent, func(_ uint64, r receipt) bool { return r.broadcast != 0 && b.sent.has(r.broadcast) })
 		}
 		return
@@ -129,7 +129,7 @@ func (l *lines) followTransit(t *transit, term uint64) {
 			key, broadcast = m.Fingerprint(), toAll.Fingerprint()
 		}
 	}
-	isOwnAnswer := m.Success && m.From == m.To && !b.answersItself[m.Type] // a server may count itself without any send
+	isOwnAnswer := m.Success && m.From == m.To && !b.answersItself[m.Type].Has(m.From) // a server may count itself without any send
 	isSure := m.Has&spec.MsgTerm != 0 && !conventions.HasUnsureTerm(&l.group.Recording, uint8(m.Type)) && !isOwnAnswer
 	isGrant := m.Type == spec.RequestVoteResponse && m.Success // unlike entries, a vote that was refused is hardly granted later
 	wouldBeKnown := (kind.hasLines || isGrant) && !b.sent.forgot

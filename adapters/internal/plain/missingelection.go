@@ -69,7 +69,8 @@ func (d *decoder) testTermHasElection() {
 // testSkippedTerm doubts an action that changes the role, if it enters a term and no server has been in the one before.
 func (d *decoder) testSkippedTerm(term uint64) {
 	entersTerm := d.l.event.Step == names.Timeout && !d.l.pre || d.l.stepsDown()
-	if entersTerm && term > d.shared().highestTerm+1 && d.isAction() && d.lacksElection(term-1) {
+	mayHaveLostLine := d.s.restartedIn != 0 && d.s.restartedIn+2 == term // of its last Timeout, in a crash
+	if entersTerm && term > d.shared().highestTerm+1 && !mayHaveLostLine && d.isAction() && d.lacksElection(term-1) {
 		d.raise(electionOf(term-1), fmt.Sprintf("%s enters term %d, and no line shows a candidate in term %d", d.c.NameOf(d.s.id), term, term-1))
 	}
 }

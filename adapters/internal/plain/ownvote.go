@@ -47,7 +47,8 @@ func (d *decoder) excuseRivalVote(m spec.Message) {
 // openOwnVote leaves the question open at the first line about an election that has a name of raft.tla.
 func (d *decoder) openOwnVote() {
 	l := d.l
-	isOfElection := l.event.Step == names.Timeout || l.event.Step == names.RequestVote && !d.shared().campaigns
+	showsCampaign := l.event.Step == names.RequestVote || l.role == spec.Candidate // an excerpt may begin within one
+	isOfElection := l.event.Step == names.Timeout || showsCampaign && !d.shared().campaigns
 	if isOfElection && l.event.OfSpec && l.namesAction() && !d.c.Conventions.Knows(conventions.SelfVote) {
 		d.c.Adopt(conventions.LeavingOpen(d.c.Conventions, conventions.SelfVote))
 	}

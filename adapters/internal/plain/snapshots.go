@@ -107,7 +107,10 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	earlier, exists := d.recall(about)
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
 	endsOtherwise := d.endsSnapshotOtherwise(index)
-	cannotBeOwn := d.holds(conventions.Writes) && index > s.end && (d.listsLog() || d.endOnLine() == index)
+	isOffered := slices.Contains(s.loadable.ends, index)
+	mayHaveGrown := s.writes.unansweredIn == term || s.hasFrom(term, index) // since a line has shown its end
+	knowsEnd := d.holds(conventions.Writes) || s.writes.endShownIn == term && !mayHaveGrown
+	cannotBeOwn := (knowsEnd || isOffered) && index > s.end && (d.listsLog() || d.endOnLine() == index)
 	namesOwn := !d.isAction() && l.title != "snapshot" // a program may have another name for its own snapshots
 	if namesOwn && !cannotBeOwn {
 		return false
@@ -137,7 +140,7 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
 			d.c.NameOf(s.id), index, s.lastApply))
 	}
-	if namesOwn && !slices.Contains(s.loadable.ends, index) { // no line has offered it
+	if namesOwn && !isOffered {
 		d.raise("load", fmt.Sprintf("%s takes a snapshot up to %d, beyond its log; if it has loaded a leader's, log that as Snapshot", d.c.NameOf(s.id), index))
 	}
 	defaultTerm(&c, term)

@@ -54,7 +54,8 @@ func (d *decoder) entersTerm(term uint64) {
 
 // mayCampaignIn reports whether the election of a term may be yet to begin for s.
 func (s *server) mayCampaignIn(term uint64) bool {
-	hasOnlyEntered := term == s.nextTerm && s.role == spec.UnknownRole && s.voted < term
+	hasBackedRival := s.granted.term == term && s.granted.to != s.id // only the line of that rival has shown it
+	hasOnlyEntered := term == s.nextTerm && s.role == spec.UnknownRole && s.voted < term && !hasBackedRival
 	return term > s.term || term == s.term && hasOnlyEntered
 }
 
