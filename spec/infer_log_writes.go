@@ -186,8 +186,23 @@ func (m *Machine) checkAppendsAfterPrev(s *server, e *Entry, term uint64) {
 	if m.missing.implies(ImpliedBatches) || e.Index == 0 { // the line may omit earlier entries of its write, or has no index
 		return
 	}
+	if m.mayOmitFirstEntries(s, e, term) {
+		return
+	}
 	showsWholeWrite := len(m.action.Entries) > 1 || m.by.basis() == hidden.WholeWrite || m.Group.Conventions.States(conventions.EachEntry)
 	m.checkWritesAfterPrev(s, e, term, new(m.logsAfterPending(s)), showsWholeWrite)
+}
+
+// mayOmitFirstEntries reports whether s has just truncated its log before e, and may have written what lies between without showing it.
+// That is the no-op of the leader of a term, or the rest of a batch whose line has no command.
+func (m *Machine) mayOmitFirstEntries(s *server, e *Entry, term uint64) bool {
+	cut, ofTerm := s.lines.truncation, m.entriesOfTerm(term)
+	if cut.N == 0 || cut.By.Ref != s.lines.last || e.Index < cut.N {
+		return false
+	}
+	followsNoOp := (m.hiddenNoOps() > 0 || m.hidesAppends()) && ofTerm.Rooted && ofTerm.Low == e.Index-1 && e.Index == cut.N
+	mayEndBatch := !e.HasHash && m.by.basis() != hidden.WholeWrite && !m.Group.Conventions.States(conventions.EachEntry)
+	return followsNoOp || mayEndBatch
 }
 
 // checkWritesAfterPrev is that check for the logs which s may have had before it has written e.

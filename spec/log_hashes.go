@@ -6,6 +6,9 @@ package spec
 // entries are unknown.
 type Contents struct {
 	slots []content // len is a power of two; slot of index i is i mod len
+
+	// rivals has the entries that one of another term has replaced in its slot, likewise by index. A deposed leader may still send them.
+	rivals []content
 }
 
 // content is one slot of the ring. index and run identify the entry, as in a [Tip].
@@ -54,6 +57,9 @@ func (c *Contents) put(maxSlots int, t Tip, hash uint64, ref Ref, by ID) (earlie
 		}
 		slot = c.slot(t.Index)
 	}
+	if slot.index == t.Index && slot.run != t.Run {
+		c.swapRival(slot)
+	}
 	if slot.index == t.Index && slot.run == t.Run && *slot != (content{}) { // the same entry was shown before
 		return slot.ref, slot.by, slot.hash == hash
 	}
@@ -61,6 +67,20 @@ func (c *Contents) put(maxSlots int, t Tip, hash uint64, ref Ref, by ID) (earlie
 		*slot = content{index: t.Index, run: t.Run, by: by, fresh: true, hash: hash, ref: ref}
 	}
 	return 0, Nil, true
+}
+
+// mostRivals bounds those entries. Logs diverge only near their ends.
+const mostRivals = 64
+
+// swapRival exchanges the entry in a slot with the last one that was replaced at its index, if there is one.
+func (c *Contents) swapRival(slot *content) {
+	if c.rivals == nil {
+		c.rivals = make([]content, mostRivals)
+	}
+	rival := &c.rivals[slot.index%mostRivals]
+	if *slot, *rival = *rival, *slot; slot.index != rival.index {
+		*slot = content{}
+	}
 }
 
 func (c *Contents) slot(index uint64) *content { return &c.slots[index&uint64(len(c.slots)-1)] }

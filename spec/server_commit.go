@@ -16,7 +16,6 @@ type commitIndex struct {
 	fromVotes   uint64 // the highest that came with a vote; see [Message.relaysCommit]
 
 	counted       uint64 // the highest that it may have reached by counting, since it last won
-	unfinished    uint64 // that value, if it has since campaigned with less
 	beforeRestart uint64 // the highest that it may have known before its last restart
 	leaderTerm    uint64 // the log of this term's leader has all that it may know to be committed; 0 if unknown
 	fall          fall   // only with [Profile.CommitMayFall]
@@ -44,9 +43,6 @@ func (c *commitIndex) hearLeader(msg *Message, allowed uint64, p *Profile, by Ma
 		allowed = max(allowed, msg.Commit)
 	}
 	c.upTo(allowed, by)
-	if allowed > c.Lo.N { // this may explain it instead
-		c.unfinished = 0
-	}
 	if p.CommitMayFall && msg.Type != InstallSnapshotRequest {
 		c.fall.noteRequest(leastCommit(msg))
 	}
@@ -82,17 +78,6 @@ func (c *commitIndex) allowCounted(n uint64, by Mark) {
 	c.counted = max(c.counted, n)
 }
 
-// followFormerCount takes the role on a line that shows the commit index. Another thread may finish the count of a deposed leader, but
-// not once that has campaigned with less and leads again.
-func (c *commitIndex) followFormerCount(r Role) {
-	switch {
-	case r == Candidate && c.Hi.N == c.counted:
-		c.unfinished = c.counted
-	case r == Leader && c.Hi.N == c.unfinished:
-		c.limitTo(c.Lo)
-	}
-}
-
 // ignoreLaterLeader takes back what a later leader's request has allowed of the server's own term, which begins at an index.
 func (c *commitIndex) ignoreLaterLeader(firstOfTerm uint64) {
 	c.Hi.N = min(c.Hi.N, max(c.Lo.N, firstOfTerm-1, c.counted))
@@ -100,7 +85,7 @@ func (c *commitIndex) ignoreLaterLeader(firstOfTerm uint64) {
 
 // restart lets the commit index fall to 0, since it is volatile. isNew means that nothing was known of the server.
 func (c *commitIndex) restart(isNew bool, by Mark) {
-	c.Lo, c.unfinished = Bound{0, by}, 0
+	c.Lo = Bound{0, by}
 	if isNew {
 		c.Hi = Bound{Any, by}
 	}

@@ -177,3 +177,15 @@ func TestReplayShowsNoValueOfAFormerTerm(t *testing.T) {
 	))
 	assert.Regexp(t, `\n7 .*votedFor 2`, rows, "line 6 may have ended the term of its own vote")
 }
+
+func TestATruncationShowsTheIndexOfItsLine(t *testing.T) {
+	rows := replayed(t, fileOfLines(t,
+		`{"action":"Timeout","server":"a","currentTerm":1}`,
+		`{"action":"BecomeLeader","server":"a","currentTerm":1}`,
+		`{"action":"ClientRequest","server":"a","currentTerm":1,"index":1}`,
+		`{"action":"ClientRequest","server":"a","currentTerm":1,"index":2}`,
+		`{"action":"BecomeFollower","server":"a","currentTerm":2}`,
+		`{"action":"Truncate","server":"a","fromIndex":2}`,
+	))
+	assert.Contains(t, rows, "6 Truncate(a) at entry 2\n")
+}

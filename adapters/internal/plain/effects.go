@@ -345,8 +345,9 @@ func (d *decoder) hasSameEffect(early *earlyValues) bool {
 	case names.Timeout: // it may still have been a candidate
 		return early.Has == spec.HasRole && early.Role == spec.Candidate && d.l.role != spec.Follower
 	}
-	isOnlySign := d.l.title == early.title && d.use.showsBefore == spec.HasRole                          // a second request would have ended that role anyway
-	return early.Role == spec.Candidate && d.l.event.IsMessage() && (d.use.followsWrite() || isOnlySign) // it steps down before it writes
+	// It steps down before it writes. And a second request would end that role anyway, so it cannot be the only sign of the habit.
+	isOnlySign := d.l.title == early.title && d.use.showsBefore == spec.HasRole
+	return early.Role == spec.Candidate && d.l.event.IsMessage() && (d.use.followsWrite() || isOnlySign)
 }
 
 // testShownRole doubts an action whose whole state c lacks its role, if an earlier line of that action has shown it. No missing line explains that.

@@ -41,11 +41,7 @@ func (e *elections) mayHave(term uint64) bool {
 
 // testTermHasElection takes a line before its steps are made.
 func (d *decoder) testTermHasElection() {
-	l, e, term := d.l, &d.l.event, d.l.number[names.OwnTerm]
-	if d.isLabelled() { // a whole state may call it "term"
-		term = l.recordedTerm()
-	}
-	defer d.testSkippedTerm(term)                            // the first doubt of a line is the one that is shown
+	l, e, term := d.l, &d.l.event, d.ownTermOnLine()
 	showsCampaign := l.has(names.MessageTerm) && !e.Response // a request proves an election; an answer may only pass a term on
 	if term <= max(d.shared().highestTerm, 1) || showsCampaign || l.role > spec.Follower || !d.isAction() {
 		return
@@ -67,12 +63,24 @@ func (d *decoder) testTermHasElection() {
 }
 
 // testSkippedTerm doubts an action that changes the role, if it enters a term and no server has been in the one before.
-func (d *decoder) testSkippedTerm(term uint64) {
+func (d *decoder) testSkippedTerm() {
 	entersTerm := d.l.event.Step == names.Timeout && !d.l.pre || d.l.stepsDown()
-	mayHaveLostLine := d.s.restartedIn != 0 && d.s.restartedIn+2 == term // of its last Timeout, in a crash
-	if entersTerm && term > d.shared().highestTerm+1 && !mayHaveLostLine && d.isAction() && d.lacksElection(term-1) {
+	if !entersTerm || d.c.Epochs || !d.isAction() { // Kafka may leave an epoch without an election
+		return
+	}
+	term, left := d.ownTermOnLine(), max(d.s.restartedIn, d.s.resignedIn)
+	mayHaveLostLine := left != 0 && left+2 == term // a crash may take that of a Timeout, and a Resign may end its term
+	if term > d.shared().highestTerm+1 && !mayHaveLostLine && d.lacksElection(term-1) {
 		d.raise(electionOf(term-1), fmt.Sprintf("%s enters term %d, and no line shows a candidate in term %d", d.c.NameOf(d.s.id), term, term-1))
 	}
+}
+
+// ownTermOnLine returns the term that a line states of its server, or 0.
+func (d *decoder) ownTermOnLine() uint64 {
+	if d.isLabelled() { // a whole state may call it "term"
+		return d.l.recordedTerm()
+	}
+	return d.l.number[names.OwnTerm]
 }
 
 // lacksElection reports whether no election of a term that is new to the cluster can have begun, since it would have had a line.

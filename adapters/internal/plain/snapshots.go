@@ -108,8 +108,8 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	d.show(about, max(earlier.value, min(s.lastApply, index)))
 	endsOtherwise := d.endsSnapshotOtherwise(index)
 	isOffered := slices.Contains(s.loadable.ends, index)
-	mayHaveGrown := s.writes.unansweredIn == term || s.hasFrom(term, index) // since a line has shown its end
-	knowsEnd := d.holds(conventions.Writes) || s.writes.endShownIn == term && !mayHaveGrown
+	mayHaveGrown := s.writes.unansweredIn == term || s.hasFrom(term, index)                                                 // since a line has shown its end
+	knowsEnd := d.holds(conventions.Writes) || s.writes.endShownIn == term && !mayHaveGrown && d.holds(conventions.Applies) // without those, S01 allows it
 	cannotBeOwn := (knowsEnd || isOffered) && index > s.end && (d.listsLog() || d.endOnLine() == index)
 	namesOwn := !d.isAction() && l.title != "snapshot" // a program may have another name for its own snapshots
 	if namesOwn && !cannotBeOwn {
@@ -120,10 +120,14 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	skipsCommands := earlier.value > s.lastApply && d.contents.applyForm != form{}
 	isAhead := index > max(s.lastApply, s.lastSnapshot) && (isUncommitted || skipsCommands) && c.Role <= spec.Follower
 	s.lastSnapshot = max(s.lastSnapshot, index)
+	if !exists || !isAhead || d.leaderOf(term) == nil && (s.role > spec.Follower || index <= s.end) {
+		return false
+	}
+	if namesOwn && !isOffered {
+		d.raise("load", fmt.Sprintf("%s takes a snapshot up to %d, beyond its log; if it has loaded a leader's, log that as Snapshot", d.c.NameOf(s.id), index))
+	}
 	lags := func(k names.Key) bool { return l.has(k) && d.position(k) < index }
 	switch {
-	case !exists, !isAhead, d.leaderOf(term) == nil && (s.role > spec.Follower || index <= s.end):
-		return false
 	case (d.c.logsEarly || d.actionsPrecede()) && (lags(names.Commit) || lags(names.Applied)), lags(names.OwnLastIndex): // the line has the state before the load
 		d.readLog(&c)
 		d.observeBefore(&c, logEnd|spec.HasCommit)
@@ -139,9 +143,6 @@ func (d *decoder) loadsSnapshot(c spec.State, k names.Key) bool {
 	if !isUncommitted && d.position(names.Applied) < index { // it may as well have taken one too early
 		d.raise("early snapshot", fmt.Sprintf(`%s has a snapshot up to %d, and has applied only %d; if it has loaded a leader's, add "lastApplied" to that line`,
 			d.c.NameOf(s.id), index, s.lastApply))
-	}
-	if namesOwn && !isOffered {
-		d.raise("load", fmt.Sprintf("%s takes a snapshot up to %d, beyond its log; if it has loaded a leader's, log that as Snapshot", d.c.NameOf(s.id), index))
 	}
 	defaultTerm(&c, term)
 	d.addLateLoad(term, index)

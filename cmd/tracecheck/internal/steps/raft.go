@@ -139,6 +139,8 @@ func (l *raftLine) subject(a *spec.Action, g *spec.Group) string {
 			call.Reply = l.actions[i].Message
 		}
 		return fieldsOf(&call)
+	case last == 0 && g.Plain && a.Kind == spec.Observe && a.Flags&spec.Tentative != 0 && a.Entries[0].Index != 0: // a truncation
+		return "at entry " + position(g, a.Entries[0].Index-1, 0) // its line may name the last one that stays, so the step has the next
 	case last >= 0 && a.After.Has&spec.HasLastIndex == 0 && a.Entries[last].Index != 0:
 		return "entry " + position(g, a.Entries[last].Index, a.Entries[last].Term)
 	case a.Index != 0 && a.Kind != spec.AdvanceCommitIndex && hidden.BasisOf(a) != hidden.Queued:
