@@ -10,12 +10,15 @@ import (
 // several lines, and a former leader may have counted without any. This file keeps a whole run from passing if its last commit needs that.
 
 // offer is the log with which a server has last campaigned, as far as a line has shown it.
-type offer struct{ term, lastIndex uint64 }
+type offer struct {
+	term, lastIndex uint64
+	hasWon          bool
+}
 
-// lastCommit is the highest commit index that a line has shown.
+// lastCommit is the highest index that a line has shown to be committed.
 type lastCommit struct {
-	index uint64
-	wins  int // so far; the entries before the first are bootstrapped
+	index  uint64
+	hasWin bool
 
 	// These are set only if a leader was the first to show it, and has had that entry before it won.
 	at     spec.Ref
@@ -25,22 +28,26 @@ type lastCommit struct {
 
 func (c *lastCommit) follow(w *writer, a *spec.Action) {
 	m, isSend := &a.Message, a.Kind == spec.Send
-	if isSend && m.Type == spec.RequestVoteRequest {
-		w.offer = offer{m.Term, m.LogIndex}
+	switch {
+	case a.Kind == spec.Timeout:
+		w.offer = offer{term: a.After.CurrentTerm, lastIndex: a.After.LastIndex}
+	case isSend && m.Type == spec.RequestVoteRequest && (m.Term > w.offer.term || !w.offer.hasWon): // it may leave after the win
+		w.offer = offer{term: m.Term, lastIndex: m.LogIndex}
+	case a.Kind == spec.BecomeLeader:
+		if w.offer.hasWon = true; !c.hasWin { // the entries of the first leader are bootstrapped, and so committed
+			c.index, c.hasWin = max(c.index, w.offer.lastIndex), true
+		}
 	}
-	if a.Kind == spec.Timeout {
-		w.offer = offer{a.After.CurrentTerm, a.After.LastIndex}
+	index := max(a.After.CommitIndex, a.After.AppliedIndex, a.After.SnapshotIndex, m.Commit)
+	if a.Kind == spec.Apply || a.Kind == spec.TakeSnapshot {
+		index = max(index, a.Index)
 	}
-	if a.Kind == spec.BecomeLeader {
-		c.wins++
-	}
-	index := max(a.After.CommitIndex, m.Commit)
 	if index <= c.index {
 		return
 	}
-	*c = lastCommit{index: index, wins: c.wins}
+	*c = lastCommit{index: index, hasWin: c.hasWin}
 	isOfLeader := a.Kind == spec.AdvanceCommitIndex || a.Kind == spec.BecomeLeader || isSend && m.Type == spec.AppendEntriesRequest
-	if isOfLeader && c.wins > 1 && w.offer.term == w.at.term && index <= w.offer.lastIndex {
+	if isOfLeader && w.offer.hasWon && w.offer.term == w.at.term && index <= w.offer.lastIndex {
 		c.at, c.leader, c.term = a.Ref, a.Server, w.offer.term
 	}
 }

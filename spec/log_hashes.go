@@ -93,5 +93,11 @@ func (c *Contents) at(t Tip) *content {
 	if slot := c.slot(t.Index); slot.index == t.Index && slot.run == t.Run {
 		return slot
 	}
+	if c.rivals == nil {
+		return nil
+	}
+	if rival := &c.rivals[t.Index%mostRivals]; rival.index == t.Index && rival.run == t.Run {
+		return rival
+	}
 	return nil
 }
