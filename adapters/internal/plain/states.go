@@ -264,6 +264,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.shared().highestTerm = max(d.shared().highestTerm, s.term)
 	} else if a.Kind == spec.Timeout {
 		s.stoodBlindly, s.elections.areBlind = true, true
+		conventions.Settle(&d.c.Recording, electionOf(d.shared().highestTerm-1)) // it may be the late line of a term that seemed skipped
 		d.shared().blindTerm = max(d.shared().blindTerm, d.shared().highestTerm, 1) + 1
 	}
 	if has(&c, spec.HasRole) {
