@@ -17,7 +17,9 @@ func (d *decoder) testFirstAcknowledgement(x *exchange) {
 	isFirst := x.request == spec.AppendEntriesRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.AckReceipts) && !d.hidesReach()
 	needsOthers := s.backed == s.term              // a lone voter does not
 	mayFollowOthers := d.holds(conventions.States) // before those states, or beside them
-	if isFirst && needsOthers && !mayFollowOthers && !d.c.commitsOnArrival && s.commit > s.inherited && x.result == spec.Holds {
+	hasCounted := needsOthers && s.commit > s.inherited
+	isFirstYes := isFirst && x.result == spec.Holds && !mayFollowOthers
+	if isFirstYes && hasCounted && !d.c.commitsOnArrival {
 		d.raise("early commit", fmt.Sprintf("%s has committed entry %d before its first acknowledgement arrives; if that line is written late, write it before the commit",
 			d.c.NameOf(s.id), s.commit))
 	}
@@ -27,7 +29,8 @@ func (d *decoder) testFirstAcknowledgement(x *exchange) {
 func (d *decoder) testFirstVote(x *exchange) {
 	s := d.s
 	isFirst := x.request == spec.RequestVoteRequest && d.l.event.OfSpec && !d.c.Conventions.Knows(conventions.VoteReceipts)
-	if isFirst && x.result == spec.Holds && s.leads(d.messageTerm()) && s.backed == s.term && d.c.hasSent(spec.RequestVoteRequest) {
+	hasWonByOthers := s.leads(d.messageTerm()) && s.backed == s.term // a lone voter needs no answer
+	if isFirst && x.result == spec.Holds && hasWonByOthers && d.c.hasSent(spec.RequestVoteRequest) {
 		d.raise("early win", fmt.Sprintf("%s has won term %d before its first vote arrives; if that line is written late, write it before the win",
 			d.c.NameOf(s.id), s.term))
 	}
@@ -39,7 +42,7 @@ const unheardCommit = "unheard commit"
 // one shows that the program logs none. c is the state on the line.
 func (d *decoder) testUnheardCommit(c spec.State) {
 	s := d.s
-	if !d.isAction() || !s.leads(c.CurrentTerm) || c.CommitIndex <= s.commit {
+	if !d.raisesLeadersCommit(c) {
 		return
 	}
 	if d.shared().committed != 0 {
@@ -50,6 +53,11 @@ func (d *decoder) testUnheardCommit(c spec.State) {
 	if logsMessages && !slices.ContainsFunc(d.c.servers, func(o *server) bool { return o.writes.arrivedIn != 0 }) {
 		d.raise(unheardCommit, fmt.Sprintf("%s commits entry %d, and no acknowledgement has arrived; log HandleAppendEntriesResponse too", d.c.NameOf(s.id), c.CommitIndex))
 	}
+}
+
+// raisesLeadersCommit reports whether the current line is an action by which a leader commits more. c is the state on it.
+func (d *decoder) raisesLeadersCommit(c spec.State) bool {
+	return d.isAction() && d.s.leads(c.CurrentTerm) && c.CommitIndex > d.s.commit
 }
 
 // settleUnheardCommit ends that doubt, unless only the acknowledgements that arrive have come to count.
@@ -77,7 +85,8 @@ func (d *decoder) reachOfAnswer(m spec.Message) uint64 {
 func (d *decoder) testArrivals(c spec.State) {
 	s, voters := d.s, d.c.ConfigOf(d.c.Voters)
 	isOwnEntry := s.firstOwn != 0 && s.firstOwn <= c.CommitIndex && c.CommitIndex <= s.end
-	if !d.isAction() || !s.leads(c.CurrentTerm) || c.CommitIndex <= s.commit || !isOwnEntry || voters == nil || !d.holds(conventions.FixedVoters) {
+	knowsVoters := voters != nil && d.holds(conventions.FixedVoters)
+	if !d.raisesLeadersCommit(c) || !isOwnEntry || !knowsVoters {
 		return
 	}
 	answered, inTime := spec.SetOf(s.id), spec.SetOf(s.id)

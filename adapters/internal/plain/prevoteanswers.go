@@ -14,8 +14,9 @@ func (d *decoder) followPreVote(x *exchange) {
 		return
 	}
 	staysBehind := x.result == spec.Fails && d.l.has(names.OwnTerm) && d.l.number[names.OwnTerm] < d.messageTerm()
-	mayBePreVote := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted                                 // a true request would have had its line
-	if staysBehind && mayBePreVote && !x.asks && x.peer != nil && x.peer.hasAnnounced(d.messageTerm()) && !d.c.logsEarly { // neither end has entered that term
+	mayBePreVote := d.c.hasPreVotes || d.c.hasSent(spec.RequestVoteRequest) && d.c.Counted // a true request would have had its line
+	isOnlyAnnounced := !x.asks && x.peer != nil && x.peer.hasAnnounced(d.messageTerm())
+	if staysBehind && isOnlyAnnounced && mayBePreVote && !d.c.logsEarly { // neither end has entered that term
 		x.request = spec.PreVoteRequest
 		return
 	}
