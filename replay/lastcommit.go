@@ -33,8 +33,10 @@ func (c *lastCommit) follow(w *writer, a *spec.Action) {
 		w.offer = offer{term: a.After.CurrentTerm, lastIndex: a.After.LastIndex}
 	case isSend && m.Type == spec.RequestVoteRequest && (m.Term > w.offer.term || !w.offer.hasWon): // it may leave after the win
 		w.offer = offer{term: m.Term, lastIndex: m.LogIndex}
+	case a.Kind == spec.Restart && !c.hasWin: // the entries before the first win are bootstrapped, and so committed
+		c.index = max(c.index, a.After.LastIndex)
 	case a.Kind == spec.BecomeLeader:
-		if w.offer.hasWon = true; !c.hasWin { // the entries of the first leader are bootstrapped, and so committed
+		if w.offer.hasWon = true; !c.hasWin { // likewise
 			c.index, c.hasWin = max(c.index, w.offer.lastIndex), true
 		}
 	}

@@ -96,9 +96,7 @@ func (m *Machine) answerLeader(s *server, msg *Message) {
 		if msg.Has&logPlace == logPlace && msg.LogTerm != 0 {
 			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
 		}
-		if m.missing.impliedMessages { // an event that shows a request and its refusal has finished with that request
-			s.received.fromLeaders.dropIf(func(r *request) bool { return r.by.Ref == m.ref })
-		}
+		s.received.fromLeaders.dropIf(func(r *request) bool { return m.isFinishedByRefusal(s, r) })
 		return
 	case m.Group.WholeRun && msg.Has&MsgMatch != 0 && m.action.After.Role == Candidate: // even a heartbeat ends a candidacy
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
@@ -109,6 +107,19 @@ func (m *Machine) answerLeader(s *server, msg *Message) {
 	}
 	s.role.infer(Follower, m.by)
 	m.claimAcknowledgedLog(s, msg)
+}
+
+// isFinishedByRefusal reports whether s can no longer handle r, since the current line shows both that request and its refusal.
+func (m *Machine) isFinishedByRefusal(s *server, r *request) bool {
+	switch {
+	case r.by.Ref != m.ref:
+		return false
+	case m.missing.impliedMessages: // an event is a whole handler
+		return true
+	case m.missing.oneEndOfMessages: // a second copy may arrive without a line
+		return false
+	}
+	return m.reaches(s, r.LogIndex) == Fails // otherwise a later line may remove the conflicting entries
 }
 
 // claimAcknowledgedLog checks that s has what it acknowledges. Acknowledging 7 in term 3 claims that s has the log of the leader

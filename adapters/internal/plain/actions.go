@@ -98,15 +98,24 @@ func (d *decoder) changesRole(c spec.State) {
 	d.requireLeader(a)
 }
 
-// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on the line of a pre-vote or a handover may log that later.
+// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on another line may log it later.
 func (d *decoder) requireLeader(a *spec.Action) {
 	if !d.c.WholeRun || !d.l.event.Resigns {
 		return
 	}
-	if !d.s.owesResign {
+	if d.s.owesResignIn == 0 {
 		setRole(&a.Before, spec.Leader)
 	}
-	d.s.owesResign, d.s.resignedIn = false, d.s.led
+	d.s.owesResignIn, d.s.resignedIn = 0, d.s.led
+}
+
+// noteStepDown takes a line that may have ended the leadership of its server, which has had some role before it.
+func (d *decoder) noteStepDown(was spec.Role) {
+	s, e := d.s, &d.l.event
+	stepsDown := s.role < spec.Candidate && e.Step.Topic() != names.OfProcess && !e.Resigns
+	if was == spec.Leader && (stepsDown || s.hasStopped) { // a graceful stop may announce itself first
+		s.owesResignIn = s.term
+	}
 }
 
 // testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
@@ -115,6 +124,8 @@ func (d *decoder) testNewTerm() {
 	showsSends := d.c.hasSent(spec.RequestVoteRequest)
 	switch {
 	case sender == nil || !showsSends && !d.l.isAfterStep:
+	case showsSends && sender == s && s.stood < s.term:
+		d.raise("own term", fmt.Sprintf("%s takes term %d from a message of its own", d.c.NameOf(s.id), s.term))
 	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term && !sender.hasAnnounced(s.term):
 		if !d.c.Counted {
 			sender.quotedTerm = max(sender.quotedTerm, s.term)
@@ -179,6 +190,19 @@ func (d *decoder) testCommitter(c spec.State) {
 	countsAfterResign := s.resignedIn == c.CurrentTerm && s.role == spec.Follower && c.CommitIndex > max(d.shared().committed, d.c.sentCommit)
 	if d.isAction() && (hasRestarted && !readsBack || countsAfterResign && s.resignedIn != 0) {
 		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
+	}
+}
+
+// testFormerCount doubts a former leader that is the first to commit an index, on the line of a request that does not allow it. The machine would
+// assume that it has counted while it led, but an earlier line of this term has shown less.
+func (d *decoder) testFormerCount(index uint64) {
+	l, s := d.l, d.s
+	if index <= d.shared().committed || s.led == 0 || s.led >= s.term || s.told.shownIn != s.term {
+		return
+	}
+	isUntold := l.event.Receives && l.has(names.LeaderCommit) && index > max(d.position(names.LeaderCommit), s.told.allowed)
+	if isUntold && d.isAction() && d.knowsOrder() && d.holds(conventions.CommitRequests) {
+		d.raise("late commit", fmt.Sprintf("%s commits entry %d, which no leader has told it, and it no longer leads term %d", d.c.NameOf(s.id), index, s.led))
 	}
 }
 

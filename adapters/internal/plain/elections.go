@@ -37,7 +37,9 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 	if s.vote == candidate {
 		return
 	}
-	s.owesResign = s.owesResign && s.led == s.term // a vote in a later term is too late for that
+	if s.owesResignIn < s.term { // a vote in a later term is too late for that
+		s.owesResignIn = 0
+	}
 	s.vote, s.voted = candidate, s.term
 	if candidate != s.id {
 		d.learn(conventions.Votes, true)
@@ -45,6 +47,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 		d.testVoteAfterTimeout()
 	}
 	d.testOwnVote(s, s.term, s.vote)
+	d.testVoteAfterRestart()
 	d.testVote(s.id, s.term, candidate, false)
 }
 

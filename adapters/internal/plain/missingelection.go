@@ -71,7 +71,7 @@ func (d *decoder) testSkippedTerm() {
 	term, left := d.ownTermOnLine(), max(d.s.restartedIn, d.s.resignedIn)
 	mayHaveLostLine := left != 0 && left+2 == term // a crash may take that of a Timeout, and a Resign may end its term
 	if term > d.shared().highestTerm+1 && !mayHaveLostLine && d.lacksElection(term-1) {
-		d.raise(electionOf(term-1), fmt.Sprintf("%s enters term %d, and no line shows a candidate in term %d", d.c.NameOf(d.s.id), term, term-1))
+		d.raise(skippedTerm(term-1), fmt.Sprintf("%s enters term %d, and no line shows a candidate in term %d", d.c.NameOf(d.s.id), term, term-1))
 	}
 }
 
@@ -164,6 +164,7 @@ func (d *decoder) settleElection() {
 	s.elections.add(s.term)
 	if len(conventions.OpenDoubts(&d.c.Recording)) > 0 { // it takes long to format their names
 		conventions.Settle(&d.c.Recording, electionOf(s.term))
+		conventions.Settle(&d.c.Recording, skippedTerm(s.term))
 		conventions.Settle(&d.c.Recording, candidacy(s, s.term))
 	}
 	if d.c.missing.term == s.term && d.c.missing.possible.Has(s.id) {
@@ -171,8 +172,10 @@ func (d *decoder) settleElection() {
 	}
 }
 
-// electionOf and candidacy name the two doubts.
+// electionOf, skippedTerm and candidacy name the doubts.
 func electionOf(term uint64) string { return fmt.Sprint("election of term ", term) }
+
+func skippedTerm(term uint64) string { return fmt.Sprint("skipped term ", term) }
 
 func candidacy(s *server, term uint64) string {
 	return fmt.Sprint("candidacy of ", s.id, " in term ", term)

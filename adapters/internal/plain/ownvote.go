@@ -179,6 +179,15 @@ func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
 	}
 }
 
+// testVoteAfterRestart doubts a vote for a rival, if a restart has kept the term of the server's own election. The machine lets a crash
+// lose a vote that nobody has seen, but most programs store it in one write with its term.
+func (d *decoder) testVoteAfterRestart() {
+	if s := d.s; s.keptTermOf == s.term && s.term != 0 && s.vote != s.id && d.mayVoteAtOnce() {
+		d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s votes for %s in term %d, in which it has campaigned before a restart; "+
+			"that is legal only if it had stored the term, and not yet its own vote", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
+	}
+}
+
 func (s *server) hasCampaignedIn(term uint64) bool { return term != 0 && s.campaigned == term }
 
 func (d *decoder) doubtOwnVote(s *server, term uint64, does string) {

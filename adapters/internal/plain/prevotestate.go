@@ -17,7 +17,6 @@ func (d *decoder) observePreVote(c spec.State) {
 	case c.Role == spec.PreCandidate && d.c.hasSecondTimeouts && s.role != spec.Leader: // the next Timeout will end that role
 	case c.Role < spec.Candidate: // a pre-candidate neither leads nor campaigns
 		setRole(&c, spec.Follower)
-		s.owesResign = s.owesResign || s.role == spec.Leader
 	default: // it may call itself a candidate already, or have logged its Resign before this step
 		forget(&c, spec.HasRole)
 	}

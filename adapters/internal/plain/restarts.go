@@ -26,7 +26,6 @@ func (d *decoder) stops(c spec.State) {
 	if c.CommitIndex == 0 {
 		d.excuse(&c, spec.HasCommit)
 	}
-	d.s.owesResign = d.s.owesResign || d.s.role == spec.Leader // a graceful stop may announce itself first
 	d.step(spec.Stop, c)
 	d.s.hasStopped = true
 }
@@ -176,6 +175,9 @@ func (d *decoder) restart(c spec.State) {
 	if d.isAction() && s.hasLeft(&c) && c.LastTerm > max(c.CurrentTerm, 1) { // the machine lets it lose a term on which nobody has acted yet
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
+	if d.isAction() && c.CurrentTerm == s.stood && s.unproven != s.stood {
+		s.keptTermOf = s.stood
+	}
 	d.restartRewrite(c)
 	s.relayed = relayedCommit{}
 	d.step(spec.Restart, c)
@@ -202,7 +204,7 @@ func (d *decoder) startsEmpty(c spec.State) bool {
 // restart forgets the volatile state of s.
 func (s *server) restart(guesses []conventions.Guess) {
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, guesses
-	s.hasStopped, s.restartsNext, s.owesResign, s.inherited, s.lastApply, s.mayHaveApplied = false, false, false, 0, 0, 0
+	s.hasStopped, s.restartsNext, s.owesResignIn, s.inherited, s.lastApply, s.mayHaveApplied = false, false, 0, 0, 0, 0
 	s.recorded.applied, s.recorded.openLabel, s.keptCommit = 0, "", 0
 	s.loadable.add(max(s.lastSnapshot, s.recorded.snapshot.Index))
 	s.loadable.hidesStart = true

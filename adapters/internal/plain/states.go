@@ -238,6 +238,7 @@ func (d *decoder) doubtOwnValues() {
 func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
 	a.After, d.judged = c, d.judged|c.Has
+	d.testFormerCount(c.CommitIndex)
 	d.followHiddenHeartbeat(c.CommitIndex)
 	if d.member {
 		d.followCount(a)
@@ -264,7 +265,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 		d.shared().highestTerm = max(d.shared().highestTerm, s.term)
 	} else if a.Kind == spec.Timeout {
 		s.stoodBlindly, s.elections.areBlind = true, true
-		conventions.Settle(&d.c.Recording, electionOf(d.shared().highestTerm-1)) // it may be the late line of a term that seemed skipped
+		conventions.Settle(&d.c.Recording, skippedTerm(d.shared().highestTerm-1)) // it may be the late line of that election
 		d.shared().blindTerm = max(d.shared().blindTerm, d.shared().highestTerm, 1) + 1
 	}
 	if has(&c, spec.HasRole) {
@@ -314,7 +315,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 		s.inherited, s.timedOut = d.shared().committed, false
 		d.settleElection()
 	case spec.Candidate:
-		s.inPreVote, s.owesResign, s.firstStood = false, false, cmp.Or(s.firstStood, s.term)
+		s.inPreVote, s.owesResignIn, s.firstStood = false, 0, cmp.Or(s.firstStood, s.term)
 		d.endRewrite("campaigns")
 		d.settleElection()
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true

@@ -20,7 +20,7 @@ func (d *decoder) addPendingRestart() {
 	d.c.hasMarkers = d.c.hasMarkers || s.restartsNext
 	d.c.restartIsContext = d.c.restartIsContext || l.saysRestart && l.role == spec.Leader && s.role == spec.Candidate
 	s.restartsNext = s.restartsNext || d.hasRestartLabel() || s.unfinished.kind == loading && d.isLabelled()
-	if isOfStop := l.event.Resigns && s.owesResign; hasStopped && !isOfProcess && !isOfStop && d.isLabelled() { // in another role, it has only been paused
+	if isOfStop := l.event.Resigns && s.owesResignIn != 0; hasStopped && !isOfProcess && !isOfStop && d.isLabelled() { // in another role, it has only been paused
 		hasLostCommit := l.role == spec.Candidate && d.ownCommit() < s.commit
 		s.hasStopped, s.restartsNext = false, s.restartsNext || l.role == spec.Follower || l.event.Step == names.Timeout || hasLostCommit
 	}
