@@ -142,6 +142,20 @@ func variants(p spec.Profile) (all []variant) {
 // switch a rule off.
 var settingsOfStates = []string{`"configOnApply":true`, `"configOnApply":false`, `"countsByFormerConfig":true`, `"commitMayFall":true`}
 
+// settingsOfEvents are those that the reader of events takes from a header, and cannot learn from the lines.
+var settingsOfEvents = []string{`"asksBeforeVoting":true`, `"replyInRequestTerm":true`}
+
+// takesSetting reports whether a setting is worth trying on a group.
+func takesSetting(g *spec.Group, setting string) bool {
+	switch {
+	case g.OfStates:
+		return slices.Contains(settingsOfStates, setting)
+	case g.Recorded:
+		return true
+	}
+	return slices.Contains(settingsOfEvents, setting)
+}
+
 // noteProfile names a key of the profile with which the first finding goes away, and no new one comes. It only advises: the key
 // may just as well describe the bug.
 func (c *Checker) noteProfile(t *trial, s *Summary) {
@@ -158,7 +172,7 @@ func (c *Checker) noteProfile(t *trial, s *Summary) {
 		return
 	}
 	for _, v := range variants(t.group.Profile) {
-		if t.group.OfStates && !slices.Contains(settingsOfStates, v.setting) {
+		if !takesSetting(t.group, v.setting) {
 			continue
 		}
 		var what string

@@ -250,8 +250,9 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	if t.hasOnlyCalls || t.hasStepsAndCalls {
 		t.noteCalls(s)
 	}
+	mayHaveHeader := t.group.Recorded || t.group.OfStates || t.group.Plain && t.group.WholeRun
 	switch {
-	case t.hasOnlyCalls, !t.group.Recorded && !t.group.OfStates, t.strongestFinding == aboutTrace:
+	case t.hasOnlyCalls, !mayHaveHeader, t.strongestFinding == aboutTrace:
 	case len(t.history.actions) > 0 && t.lines.guesses() == nil:
 		c.noteProfile(t, s)
 	}

@@ -101,11 +101,19 @@ func (m *Machine) reportChangedVote(b *Breach, s *server, candidate ID) {
 		b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term",
 			m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate))
 		if !m.lineIsState { // no state shows that a vote has arrived
-			b.Message += sprintf(", and %s has seen it", m.Name(given.candidate))
+			b.Message += ", and " + m.whoHasSeen(s, given.candidate)
 		}
 		b.Help = "the server must store its vote before it answers (Raft Figure 2)"
 		m.because(b, s.role.by, "")
 	}
 	b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
 	m.finish(b, sprintf("shows votedFor %s", m.Name(candidate)), FieldTerm, FieldVote)
+}
+
+// whoHasSeen says who may rely on the vote of s for a candidate.
+func (m *Machine) whoHasSeen(s *server, candidate ID) string {
+	if candidate == s.id {
+		return "others have acted on that"
+	}
+	return m.Name(candidate) + " has seen it"
 }

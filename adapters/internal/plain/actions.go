@@ -113,7 +113,8 @@ func (d *decoder) requireLeader(a *spec.Action) {
 func (d *decoder) noteStepDown(was spec.Role) {
 	s, e := d.s, &d.l.event
 	stepsDown := s.role < spec.Candidate && e.Step.Topic() != names.OfProcess && !e.Resigns
-	if was == spec.Leader && (stepsDown || s.hasStopped) { // a graceful stop may announce itself first
+	leavesResign := s.term == s.led || e.Step == names.BecomeFollower      // UpdateTerm and the handlers do all of that step themselves
+	if was == spec.Leader && (stepsDown && leavesResign || s.hasStopped) { // a graceful stop may announce itself first
 		s.owesResignIn = s.term
 	}
 }

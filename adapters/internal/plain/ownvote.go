@@ -60,6 +60,9 @@ func (d *decoder) isOwnVoteOpen() bool {
 
 func (d *decoder) mayVoteAtOnce() bool { return d.isOwnVoteOpen() || d.holds(conventions.SelfVote) }
 
+// mayStoreVoteLate reports whether the profile lets the current server ask for votes before it has stored its own, and it has not won yet.
+func (d *decoder) mayStoreVoteLate() bool { return d.c.Profile.AsksBeforeVoting && d.s.led < d.s.stood }
+
 // followOwnVote looks for the answer in a step of the current server.
 func (d *decoder) followOwnVote(a *spec.Action) {
 	s, c := d.s, &a.After
@@ -75,7 +78,7 @@ func (d *decoder) followOwnVote(a *spec.Action) {
 	switch {
 	case lacksVote && a.Kind == spec.Timeout:
 		d.learnOwnVote(false)
-	case a.Kind == spec.Restart && max(s.led, s.backed, s.askedOthers) < s.campaigned: // a crash may lose a vote that nobody has seen
+	case a.Kind == spec.Restart && (max(s.led, s.backed, s.askedOthers) < s.campaigned || d.mayStoreVoteLate()): // a crash may lose a vote that nobody has seen
 		s.campaigned = 0
 	case !d.isOwnVoteOpen():
 		if a.Kind == spec.Timeout && cmp.Or(c.VotedFor, s.id) != s.id && d.isAction() && d.followsTimeout() { // the machine would assume a request of that rival
@@ -182,9 +185,9 @@ func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
 // testVoteAfterRestart doubts a vote for a rival, if a restart has kept the term of the server's own election. The machine lets a crash
 // lose a vote that nobody has seen, but most programs store it in one write with its term.
 func (d *decoder) testVoteAfterRestart() {
-	if s := d.s; s.keptTermOf == s.term && s.term != 0 && s.vote != s.id && d.mayVoteAtOnce() {
+	if s := d.s; s.keptTermOf == s.term && s.term != 0 && s.vote != s.id && d.mayVoteAtOnce() && !d.mayStoreVoteLate() {
 		d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s votes for %s in term %d, in which it has campaigned before a restart; "+
-			"that is legal only if it had stored the term, and not yet its own vote", d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
+			`if it stores its own vote later than that term, declare "asksBeforeVoting" in the profile`, d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
 	}
 }
 

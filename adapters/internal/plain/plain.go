@@ -51,3 +51,10 @@ const (
 
 // profile allows what the paper or raft.tla does. The conventions of a program set its other flags.
 var profile = spec.Profile{Name: "raft", SendsAfterStepDown: true}
+
+// takeVariants gives p what a declared profile allows the program to do. Its other flags describe native lines, or follow from the conventions.
+func takeVariants(p, declared *spec.Profile) {
+	p.BootstrapTerm = max(p.BootstrapTerm, declared.BootstrapTerm)
+	p.AsksBeforeVoting, p.StoresTermFirst = declared.AsksBeforeVoting, declared.StoresTermFirst
+	p.ReplyInRequestTerm = declared.ReplyInRequestTerm
+}

@@ -389,10 +389,13 @@ func (d *decoder) observeVote(c spec.State) {
 	}
 }
 
-// storeVote adds that the vote in c is on disk, since a vote that is logged counts as stored. The entries beside it need not be.
+// storeVote adds that the vote in c is on disk, since a vote that is logged counts as stored. The entries beside it need not be,
+// nor a candidate's own vote if the profile says so.
 func (d *decoder) storeVote(c spec.State) {
 	stored := d.add(spec.Observe)
-	stored.Flags = spec.Durable
+	if c.VotedFor != d.s.id || !d.mayStoreVoteLate() {
+		stored.Flags = spec.Durable
+	}
 	stored.After = spec.State{Has: c.Has & (spec.HasTerm | spec.HasVote), CurrentTerm: c.CurrentTerm, VotedFor: c.VotedFor}
 }
 
