@@ -1,15 +1,22 @@
 package spec
 
-import "github.com/tracecheck/tracecheck/internal/conventions"
+import (
+	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/hidden"
+)
 
-// Many programs log a request only in the handler that receives it. It is a step of its sender all the same: that server has won
-// the term, has the entries, and has counted a majority for leaderCommit. This file judges that step if it has no line of its own.
+// Many programs log a request only in the handler that receives it. It is a step of its sender all the same: a candidate has the log that
+// it offers, and a leader has won the term, has the entries, and has counted a majority for leaderCommit. This file judges that step if it
+// has no line of its own.
 //
 // The request may be much older than its receipt, so it never narrows the present state of its sender.
 
-// replayUnloggedSend checks the sender of the leader's request that s receives.
+// replayUnloggedSend checks the sender of the request that s receives.
 func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	msg := &a.Message
+	if hidden.NamesOffer(a) {
+		m.checkSendersOffer(s, m.server(msg.From), msg)
+	}
 	isFromLeader := msg.Type == AppendEntriesRequest || msg.Type == HeartbeatRequest
 	if !isFromLeader || msg.From == Nil || msg.From == s.id {
 		return
@@ -32,6 +39,29 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	if msg.Commit > m.MaxCommit {
 		m.MaxCommit = msg.Commit
 		m.AddFact(&Fact{Kind: Committed, Server: sender.id, Term: msg.Term, Tip: Tip{Index: msg.Commit}, Index: msg.Commit})
+	}
+}
+
+// checkSendersOffer checks that a server which is still the candidate of a term has offered no better log than it has. A worse one may be
+// that of its pre-vote.
+func (m *Machine) checkSendersOffer(s, sender *server, msg *Message) {
+	l, one := sender.logs.one()
+	isCandidate := sender.role.shown == Candidate && sender.term.Lo.N == msg.Term
+	mayBeOfEarlierAttempt := sender.disk.crashedIn >= msg.Term // a crash may lose the term together with some entries
+	if m.missing.causes || m.missing.order || !isCandidate || mayBeOfEarlierAttempt || !one || !l.exact() {
+		return
+	}
+	last := m.lastTerm(l)
+	if l.End == 0 { // see [Machine.claimOfferedLog]
+		last = min(msg.LogTerm, max(m.Group.Profile.BootstrapTerm, 1))
+	}
+	offersMore := msg.LogTerm > last || msg.LogTerm == last && msg.LogIndex > l.End
+	if b := m.breaks(CandidateOffersOwnLog, sender, Is(!offersMore)); b != nil {
+		b.Message = sprintf("server %s asked %s for its vote with a log that ends at %d@%d; its own ends at %s",
+			m.Name(sender.id), m.Name(s.id), m.written(msg.LogIndex), msg.LogTerm, m.logText(l))
+		m.because(b, sender.logs.by, "log "+m.logText(l))
+		b.Allowed = "a request with " + m.logText(l)
+		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
 	}
 }
 

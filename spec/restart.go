@@ -47,9 +47,9 @@ func (m *Machine) settleDiskAtCrash(s *server, c *State, isCertain bool) {
 // termOfUnloggedAppends returns the term that s leads, if it restarts in a whole run of events without showing its log in c. The crash
 // may have taken the lines of its last entries, but those have that term, so the log stays known. Otherwise it returns 0.
 func (m *Machine) termOfUnloggedAppends(s *server, c *State) uint64 {
-	l, one := s.logs.one()
+	l := s.logs.lastShown()
 	hidesLog := m.Group.WholeRun && m.Group.Plain && c.Has&HasLastIndex == 0
-	if hidesLog && one && l.ledKnownTerm() {
+	if hidesLog && s.logs.isBounded() && l.ledKnownTerm() {
 		return l.Led
 	}
 	return 0

@@ -29,7 +29,9 @@ func (r *reader) surveyNested(head [][]byte, hasFlatEvent bool) {
 }
 
 // isWholeRun reports whether the flags or a header declare one.
-func (r *reader) isWholeRun() bool { return r.in.Headers.Common.WholeRun || r.in.Groups.WholeRun }
+func (r *reader) isWholeRun() bool {
+	return r.in.Headers.Common.WholeRun || r.in.Headers.HasOwnWholeRun || r.in.Groups.WholeRun
+}
 
 // readsNestedEvents reports whether those lines are events.
 func (r *reader) readsNestedEvents() bool { return r.hasNestedEvents && r.isWholeRun() }

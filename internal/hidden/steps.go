@@ -1,9 +1,11 @@
 package hidden
 
-// Origin says how an action relates to its line. Only printed text depends on it, and no rule.
+// Origin says how an action relates to its line.
 type Origin struct {
 	name  string
 	basis Basis
+
+	namesOffer bool // see [SetNamesOffer]
 }
 
 // Basis is what a line really says, if an adapter has put the nearest action in its place.
@@ -36,6 +38,12 @@ func SetBasis(a action, b Basis) { a.origin().basis = b }
 
 // BasisOf returns the [Basis] of an action.
 func BasisOf(a action) Basis { return a.origin().basis }
+
+// SetNamesOffer records that the log in a received request for a vote is surely its candidate's, and that no line has sent that request.
+func SetNamesOffer(a action) { a.origin().namesOffer = true }
+
+// NamesOffer reports whether [SetNamesOffer] has done so.
+func NamesOffer(a action) bool { return a.origin().namesOffer }
 
 // Server is what Raft's machine knows of a server.
 type Server[State, Fields any] struct {

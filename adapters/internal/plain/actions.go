@@ -98,123 +98,21 @@ func (d *decoder) changesRole(c spec.State) {
 	d.requireLeader(a)
 }
 
-// requireLeader lets only a leader take the step a, if that is a Resign. One that has stepped down on another line may log it later.
-func (d *decoder) requireLeader(a *spec.Action) {
-	if !d.c.WholeRun || !d.l.event.Resigns {
-		return
-	}
-	if d.s.owesResignIn == 0 {
-		setRole(&a.Before, spec.Leader)
-	}
-	d.s.owesResignIn, d.s.resignedIn = 0, d.s.led
-}
-
-// noteStepDown takes a line that may have ended the leadership of its server, which has had some role before it.
-func (d *decoder) noteStepDown(was spec.Role) {
-	s, e := d.s, &d.l.event
-	stepsDown := s.role < spec.Candidate && e.Step.Topic() != names.OfProcess && !e.Resigns
-	leavesResign := s.term == s.led || e.Step == names.BecomeFollower      // UpdateTerm and the handlers do all of that step themselves
-	if was == spec.Leader && (stepsDown && leavesResign || s.hasStopped) { // a graceful stop may announce itself first
-		s.owesResignIn = s.term
-	}
-}
-
-// testNewTerm doubts an UpdateTerm that only a message without a line explains. The machine would assume that message.
-func (d *decoder) testNewTerm() {
-	s, sender := d.s, d.peer(names.From)
-	showsSends := d.c.hasSent(spec.RequestVoteRequest)
-	switch {
-	case sender == nil || !showsSends && !d.l.isAfterStep:
-	case showsSends && sender == s && s.stood < s.term:
-		d.raise("own term", fmt.Sprintf("%s takes term %d from a message of its own", d.c.NameOf(s.id), s.term))
-	case showsSends && sender.hasTerm && max(sender.term, sender.heard) < s.term && !sender.hasAnnounced(s.term):
-		if !d.c.Counted {
-			sender.quotedTerm = max(sender.quotedTerm, s.term)
-		}
-		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
-	case showsSends && d.c.Counted && sender.hasJustEntered && sender.role == spec.Candidate && sender.term == s.term: // its next line may be that send
-		sender.quotedTerm = s.term
-		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, which has sent nothing since its Timeout", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
-	case cmp.Or(s.vote, sender.id) != sender.id:
-		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
-	}
-}
-
-// settleQuotedTerm ends that doubt at a line of the sender that reaches the term, if its lines may be late. That line may precede its step.
-func (d *decoder) settleQuotedTerm() {
-	s := d.s
-	if s.quotedTerm == 0 {
-		return
-	}
-	reached := max(s.term, d.l.number[names.OwnTerm])
-	switch {
-	case d.l.pre: // its term has not begun
-	case d.l.event.Step == names.Timeout && d.use.announces != spec.Fails:
-		reached = max(reached, d.termOnLine()) + 1
-	default:
-		reached = max(reached, d.termOnLine(), d.l.number[names.MessageTerm])
-	}
-	if s.quotedTerm <= reached {
-		s.quotedTerm = 0
-		conventions.Settle(&d.c.Recording, unsentTerm(s))
-	}
-}
-
-func unsentTerm(sender *server) string { return fmt.Sprint("unsent term of ", sender.id) }
-
-func keptVote(voter string, term uint64, candidate string) string {
-	return fmt.Sprintf("%s enters term %d with a vote for %s; UpdateTerm leaves no vote", voter, term, candidate)
-}
-
 // awaitAction doubts a step in a role that no line has given its server, if the action that gives it has lines elsewhere.
 func (d *decoder) awaitAction(action string) {
-	if name := d.c.NameOf(d.s.id); d.isAction() && d.uses[action] != nil {
-		d.raise(d.ownAction(action), fmt.Sprintf("the %s of %s needs a %s, which has no line", d.l.title, name, action))
+	if d.isAction() && d.uses[action] != nil {
+		d.doubtUntil(action)
 	}
+}
+
+// doubtUntil prevents a pass until the current server has a line of an action.
+func (d *decoder) doubtUntil(action string) {
+	d.raise(d.ownAction(action), fmt.Sprintf("the %s of %s needs a %s, which has no line", d.l.title, d.c.NameOf(d.s.id), action))
 }
 
 // ownAction names that doubt. A late line of the action settles it.
 func (d *decoder) ownAction(action string) string {
 	return action + " of " + d.c.NameOf(d.s.id)
-}
-
-// testCommitter doubts a commit of a leader that has resigned or restarted. The machine would assume that it has counted before that.
-// It may read back an earlier index, but not under an action that only leaders take in a log with their requests.
-func (d *decoder) testCommitter(c spec.State) {
-	s := d.s
-	hasRestarted := s.role == spec.Follower && s.commit == 0 && s.led == c.CurrentTerm && s.led != 0
-	readBack := d.shared().committed
-	if d.c.hasSent(spec.AppendEntriesRequest) && !d.use.ofFollowers {
-		readBack = 0
-	}
-	readsBack := c.CommitIndex <= max(readBack, min(s.loadedCommit, s.highestCommit))
-	countsAfterResign := s.resignedIn == c.CurrentTerm && s.role == spec.Follower && c.CommitIndex > max(d.shared().committed, d.c.sentCommit)
-	if d.isAction() && (hasRestarted && !readsBack || countsAfterResign && s.resignedIn != 0) {
-		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
-	}
-}
-
-// testFormerCount doubts a former leader that is the first to commit an index, on the line of a request that does not allow it. The machine would
-// assume that it has counted while it led, but an earlier line of this term has shown less.
-func (d *decoder) testFormerCount(index uint64) {
-	l, s := d.l, d.s
-	if index <= d.shared().committed || s.led == 0 || s.led >= s.term || s.told.shownIn != s.term {
-		return
-	}
-	isUntold := l.event.Receives && l.has(names.LeaderCommit) && index > max(d.position(names.LeaderCommit), s.told.allowed)
-	if isUntold && d.isAction() && d.knowsOrder() && d.holds(conventions.CommitRequests) {
-		d.raise("late commit", fmt.Sprintf("%s commits entry %d, which no leader has told it, and it no longer leads term %d", d.c.NameOf(s.id), index, s.led))
-	}
-}
-
-// testRecount doubts a leader that lowers its commit index, if no answer has shown its matchIndex. The machine would take any of them for a late one.
-func (d *decoder) testRecount(c *spec.State) {
-	s := d.s
-	falls := has(c, spec.HasCommit) && c.CommitIndex < s.commit && s.commitTerm == c.CurrentTerm && s.leads(c.CurrentTerm)
-	if falls && d.isAction() && !d.holds(conventions.Acks) && !d.allowsFallingCommits() {
-		d.raise("falling commit", fmt.Sprintf(`the commit index of leader %s falls, and no line shows a late answer; log "matchIndex", or allow it with commitMayFall`,
-			d.c.NameOf(s.id)))
-	}
 }
 
 // isWholeMessage reports whether a line shows enough of its message to be read exactly.

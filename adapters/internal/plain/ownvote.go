@@ -182,11 +182,29 @@ func (d *decoder) testOwnVote(s *server, term uint64, vote spec.ID) {
 	}
 }
 
+// crashedVote is what the first restart after a server's election has shown.
+type crashedVote struct {
+	term     uint64 // of that election
+	keptTerm bool
+}
+
+// noteKeptTerm takes the state c of a restart.
+func (d *decoder) noteKeptTerm(c spec.State) {
+	if s := d.s; s.ownVote.term < s.stood && d.isAction() {
+		s.ownVote = crashedVote{term: s.stood, keptTerm: c.CurrentTerm == s.stood && s.unproven != s.stood}
+	}
+}
+
 // testVoteAfterRestart doubts a vote for a rival, if a restart has kept the term of the server's own election. The machine lets a crash
 // lose a vote that nobody has seen, but most programs store it in one write with its term.
 func (d *decoder) testVoteAfterRestart() {
-	if s := d.s; s.keptTermOf == s.term && s.term != 0 && s.vote != s.id && d.mayVoteAtOnce() && !d.mayStoreVoteLate() {
-		d.raise(conventions.SelfVote.String(), fmt.Sprintf("%s votes for %s in term %d, in which it has campaigned before a restart; "+
+	s := d.s
+	switch {
+	case s.ownVote != crashedVote{s.term, true}, s.vote == s.id, d.mayStoreVoteLate():
+	case d.isOwnVoteOpen():
+		d.doubtOwnVote(s, s.term, "votes for "+d.c.NameOf(s.vote))
+	case d.holds(conventions.SelfVote):
+		d.raise("lost own vote", fmt.Sprintf("%s votes for %s in term %d, in which it has campaigned before a restart; "+
 			`if it stores its own vote later than that term, declare "asksBeforeVoting" in the profile`, d.c.NameOf(s.id), d.c.NameOf(s.vote), s.term))
 	}
 }

@@ -175,9 +175,7 @@ func (d *decoder) restart(c spec.State) {
 	if d.isAction() && s.hasLeft(&c) && c.LastTerm > max(c.CurrentTerm, 1) { // the machine lets it lose a term on which nobody has acted yet
 		d.raise("entry above term", fmt.Sprintf("%s restarts in term %d with an entry of term %d", d.c.NameOf(s.id), c.CurrentTerm, c.LastTerm))
 	}
-	if d.isAction() && c.CurrentTerm == s.stood && s.unproven != s.stood {
-		s.keptTermOf = s.stood
-	}
+	d.noteKeptTerm(c)
 	d.restartRewrite(c)
 	s.relayed = relayedCommit{}
 	d.step(spec.Restart, c)
