@@ -1,5 +1,7 @@
 package spec
 
+import "github.com/tracecheck/tracecheck/internal/conventions"
+
 // This file checks which entry a server commits, after commit.go has checked the index. A follower that hears "5 is committed" must
 // have the same entry 5 as the leader that said so (Raft §5.3). [Machine.claimCommittedEntry] is the entry point.
 
@@ -102,7 +104,8 @@ func (m *Machine) checkCommitsSameEntry(s *server, n uint64) {
 
 // checkCommitsWithinRequest records a hazard if only a request that ends before n lets follower s commit n.
 func (m *Machine) checkCommitsWithinRequest(s *server, n uint64) {
-	if !m.Group.Profile.CommitsPastRequest || s.unseen.requests || s.commit.leaderTerm == 0 {
+	mayHideRequest := s.unseen.requests || m.Group.Conventions.Denies(conventions.Requests) // its line may follow the commit
+	if !m.Group.Profile.CommitsPastRequest || mayHideRequest || s.commit.leaderTerm == 0 {
 		return
 	}
 	mostByPaper := max(s.commit.matched, s.commit.beforeRestart) // Figure 2 stops at the last entry of each request

@@ -42,27 +42,44 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 	}
 }
 
-// checkSendersOffer checks that a server which is still the candidate of a term has offered no better log than it has. A worse one may be
-// that of its pre-vote.
+// checkSendersOffer checks that a candidate has offered no better log than it has. A worse one may be that of its pre-vote.
 func (m *Machine) checkSendersOffer(s, sender *server, msg *Message) {
-	l, one := sender.logs.one()
-	isCandidate := sender.role.shown == Candidate && sender.term.Lo.N == msg.Term
-	mayBeOfEarlierAttempt := sender.disk.crashedIn >= msg.Term // a crash may lose the term together with some entries
-	if m.missing.causes || m.missing.order || !isCandidate || mayBeOfEarlierAttempt || !one || !l.exact() {
+	if m.missing.causes {
 		return
 	}
-	last := m.lastTerm(l)
-	if l.End == 0 { // see [Machine.claimOfferedLog]
-		last = min(msg.LogTerm, max(m.Group.Profile.BootstrapTerm, 1))
-	}
-	offersMore := msg.LogTerm > last || msg.LogTerm == last && msg.LogIndex > l.End
-	if b := m.breaks(CandidateOffersOwnLog, sender, Is(!offersMore)); b != nil {
-		b.Message = sprintf("server %s asked %s for its vote with a log that ends at %d@%d; its own ends at %s",
-			m.Name(sender.id), m.Name(s.id), m.written(msg.LogIndex), msg.LogTerm, m.logText(l))
-		m.because(b, sender.logs.by, "log "+m.logText(l))
-		b.Allowed = "a request with " + m.logText(l)
+	own, hasOffered := m.compareOffer(sender, msg)
+	if b := m.breaks(CandidateOffersOwnLog, sender, hasOffered); b != nil {
+		b.Message = sprintf("server %s asked %s for its vote in term %d with a log that ends at %d@%d; its own %s",
+			m.Name(sender.id), m.Name(s.id), msg.Term, m.written(msg.LogIndex), msg.LogTerm, own)
+		m.because(b, sender.role.by, "")
+		b.Allowed = "a request with the last entry of its own log"
 		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
 	}
+}
+
+// compareOffer says whether a candidate has at least the log that it offers, and if not, what it has. Its log counts only if a line of
+// that election shows it: a write may lack its line, as when a crash takes that.
+func (m *Machine) compareOffer(candidate *server, offer *Message) (own string, hasOffered Truth) {
+	mayBeBootstrapped := offer.LogTerm <= max(m.Group.Profile.BootstrapTerm, 1)
+	stillCampaigns := candidate.role.shown == Candidate && candidate.term.Lo.N == offer.Term
+	mayBeBuiltLate := !stillCampaigns && m.leaderOf(offer.LogTerm) != Nil // by a task that reads the log after the election
+	if offer.LogTerm >= offer.Term && !mayBeBootstrapped && !mayBeBuiltLate {
+		return "can have no entry of that term before it wins", Fails
+	}
+	if !stillCampaigns || m.missing.order {
+		return "", Unknown
+	}
+	l, one := candidate.logs.one()
+	mayBeOfEarlierAttempt := candidate.disk.crashedIn >= offer.Term // a crash may lose the term together with some entries
+	if candidate.lines.logTerm != offer.Term || mayBeOfEarlierAttempt || !one || !l.exact() {
+		return "", Unknown
+	}
+	isEmpty := offer.LogIndex == 0 && mayBeBootstrapped // see [Machine.claimOfferedLog]
+	claimed := offered{lastIndex: offer.LogIndex, lastTerm: offer.LogTerm}
+	if !isEmpty && claimed.outranks(l.End, m.lastTerm(l)) {
+		return "ends at " + m.logText(l), Fails
+	}
+	return "", Holds
 }
 
 // firstOfLeadersTerm returns the index of the first entry of its own term that a request names; 0 if it names none. The leader

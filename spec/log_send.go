@@ -131,7 +131,8 @@ func (m *Machine) claimAcknowledgedLog(s *server, msg *Message) {
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
-	if l, one := s.logs.one(); one && m.hasPrefix(l, acked) == Unknown { // the request may still reveal a mismatch
+	mayBeOpen := s.logs.hasOne() || !acked.hasKnownTerm()                                       // otherwise a request has just brought those entries, and the test is slow
+	if mayBeOpen && s.logs.is(func(l *Log) Truth { return m.hasPrefix(l, acked) }) == Unknown { // the request may still reveal a mismatch
 		m.checkAcceptsAfterPrev(s, msg)
 	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.

@@ -87,12 +87,14 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// testdata/actions has runs of cowsql/raft 0.22.1, etcd-io/raft 3.7.0, goraft (seaweedfs/raft 1.2.4), hashicorp/raft 1.8.0, MicroRaft 0.9,
-// NuRaft at 063bb93, openraft 0.9.26, Ratis 3.3.1, SOFAJRaft 1.4.1 and willemt/raft at e428eeb, with one line for each action. They are
-// named likewise. These faults were not planted:
+// testdata/actions has runs of Copycat 1.2.8, cowsql/raft 0.22.1, etcd-io/raft 3.7.0, goraft (seaweedfs/raft 1.2.4), hashicorp/raft 1.8.0,
+// jgroups-raft 2.0.0.Beta1, MicroRaft 0.9, NuRaft at 063bb93, openraft 0.9.26, Ratis 3.3.1, SOFAJRaft 1.4.1 and willemt/raft at e428eeb,
+// with one line for each action. They are named likewise. These faults were not planted:
 //
+//   - Copycat erases its vote once it knows the leader. A new configuration may raise the term of a leader, which then goes on leading.
 //   - cowsql/raft answers a stale snapshot with an uninitialised index, and its leader commits by that.
 //   - In goraft, a truncation after a compaction does not reach the disk, so a restart brings the removed entries back.
+//   - jgroups-raft commits an earlier term's entry by counting copies. Its file log overwrites the stored term with that of an entry.
 //   - NuRaft commits an earlier term's entry by counting copies. With its example store, it keeps conflicting entries after a snapshot.
 //   - MicroRaft repeats a grant without comparing the logs again, and SOFAJRaft takes an entry between that comparison and its grant.
 //   - In Ratis, a heartbeat without a previous entry lets a follower commit its own first one. A first answer in a new term has the old term.
