@@ -44,42 +44,45 @@ func (m *Machine) replayUnloggedSend(s *server, a *Action) {
 
 // checkSendersOffer checks that a candidate has offered no better log than it has. A worse one may be that of its pre-vote.
 func (m *Machine) checkSendersOffer(s, sender *server, msg *Message) {
-	if m.missing.causes {
+	isBootstrapped := msg.LogTerm <= max(m.Group.Profile.BootstrapTerm, 1)
+	isOfTerm0 := msg.LogTerm == 0                  // that may be a dummy entry, which its states leave out
+	isEmpty := msg.LogIndex == 0 && isBootstrapped // see [Machine.claimOfferedLog]
+	if m.missing.causes || isOfTerm0 || isEmpty {
 		return
 	}
-	own, hasOffered := m.compareOffer(sender, msg)
-	if b := m.breaks(CandidateOffersOwnLog, sender, hasOffered); b != nil {
-		b.Message = sprintf("server %s asked %s for its vote in term %d with a log that ends at %d@%d; its own %s",
-			m.Name(sender.id), m.Name(s.id), msg.Term, m.written(msg.LogIndex), msg.LogTerm, own)
+	l, isShown := m.logAtElection(sender, msg.Term)
+	claimed := offered{lastIndex: msg.LogIndex, lastTerm: msg.LogTerm}
+	switch {
+	case msg.LogTerm >= msg.Term && !isBootstrapped && m.leaderOf(msg.LogTerm) == Nil: // after a win, a late task may read such an entry
+		m.reportOffer(s, sender, msg, "no server has won the term of that entry")
+	case isShown && claimed.outranks(l.End, m.lastTerm(l)):
+		b := m.reportOffer(s, sender, msg, "its own ends at "+m.logText(l))
+		if b != nil && msg.LogIndex == l.End+1 && msg.LogTerm == m.lastTerm(l) {
+			b.Doubt("all servers offer the length of a log that begins at index 0")
+		}
+	}
+}
+
+// logAtElection returns the log of s, if it still campaigns in a term, and a line of that election has shown it. The lines of its
+// writes are not enough, since a crash may take one.
+func (m *Machine) logAtElection(s *server, term uint64) (l *Log, isShown bool) {
+	l, one := s.logs.one()
+	stillCampaigns := s.role.shown == Candidate && s.term.Lo.N == term && !m.missing.order
+	mayBeSecondAttempt := s.disk.crashedIn >= term // a crash may lose the term together with some entries
+	return l, stillCampaigns && s.lines.logTerm == term && !mayBeSecondAttempt && one && l.exact()
+}
+
+// reportOffer reports the log that a sender has offered to s. why says what rules that log out.
+func (m *Machine) reportOffer(s, sender *server, msg *Message, why string) *Breach {
+	b := m.broken(CandidateOffersOwnLog, sender)
+	if b != nil {
+		b.Message = sprintf("server %s asked %s for its vote in term %d with a log that ends at %d@%d; %s",
+			m.Name(sender.id), m.Name(s.id), msg.Term, m.written(msg.LogIndex), msg.LogTerm, why)
 		m.because(b, sender.role.by, "")
 		b.Allowed = "a request with the last entry of its own log"
 		m.finish(b, "receives that request", FieldMessageIndex, FieldMessageLogTerm)
 	}
-}
-
-// compareOffer says whether a candidate has at least the log that it offers, and if not, what it has. Its log counts only if a line of
-// that election shows it: a write may lack its line, as when a crash takes that.
-func (m *Machine) compareOffer(candidate *server, offer *Message) (own string, hasOffered Truth) {
-	mayBeBootstrapped := offer.LogTerm <= max(m.Group.Profile.BootstrapTerm, 1)
-	stillCampaigns := candidate.role.shown == Candidate && candidate.term.Lo.N == offer.Term
-	mayBeBuiltLate := !stillCampaigns && m.leaderOf(offer.LogTerm) != Nil // by a task that reads the log after the election
-	if offer.LogTerm >= offer.Term && !mayBeBootstrapped && !mayBeBuiltLate {
-		return "can have no entry of that term before it wins", Fails
-	}
-	if !stillCampaigns || m.missing.order {
-		return "", Unknown
-	}
-	l, one := candidate.logs.one()
-	mayBeOfEarlierAttempt := candidate.disk.crashedIn >= offer.Term // a crash may lose the term together with some entries
-	if candidate.lines.logTerm != offer.Term || mayBeOfEarlierAttempt || !one || !l.exact() {
-		return "", Unknown
-	}
-	isEmpty := offer.LogIndex == 0 && mayBeBootstrapped // see [Machine.claimOfferedLog]
-	claimed := offered{lastIndex: offer.LogIndex, lastTerm: offer.LogTerm}
-	if !isEmpty && claimed.outranks(l.End, m.lastTerm(l)) {
-		return "ends at " + m.logText(l), Fails
-	}
-	return "", Holds
+	return b
 }
 
 // firstOfLeadersTerm returns the index of the first entry of its own term that a request names; 0 if it names none. The leader

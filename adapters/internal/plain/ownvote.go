@@ -190,8 +190,8 @@ type crashedVote struct {
 
 // noteKeptTerm takes the state c of a restart.
 func (d *decoder) noteKeptTerm(c spec.State) {
-	if s := d.s; s.ownVote.term < s.stood && d.isAction() {
-		s.ownVote = crashedVote{term: s.stood, keptTerm: c.CurrentTerm == s.stood && s.unproven != s.stood}
+	if s := d.s; s.crashedVote.term < s.stood && d.isAction() {
+		s.crashedVote = crashedVote{term: s.stood, keptTerm: c.CurrentTerm == s.stood && s.unproven != s.stood}
 	}
 }
 
@@ -200,7 +200,7 @@ func (d *decoder) noteKeptTerm(c spec.State) {
 func (d *decoder) testVoteAfterRestart() {
 	s := d.s
 	switch {
-	case s.ownVote != crashedVote{s.term, true}, s.vote == s.id, d.mayStoreVoteLate():
+	case s.crashedVote != crashedVote{s.term, true}, s.vote == s.id, d.mayStoreVoteLate():
 	case d.isOwnVoteOpen():
 		d.doubtOwnVote(s, s.term, "votes for "+d.c.NameOf(s.vote))
 	case d.holds(conventions.SelfVote):

@@ -28,7 +28,8 @@ func (d *decoder) noteStepDown(was spec.Role) {
 	}
 	stepsDown := s.role < spec.Candidate && e.Step.Topic() != names.OfProcess
 	leavesResign := s.term == s.led || e.Step == names.BecomeFollower // UpdateTerm and the handlers do all of that step themselves
-	if stepsDown && leavesResign || s.hasStopped {                    // a graceful stop may announce itself first
-		s.owesResignIn = s.term
+	mayOwe := stepsDown && leavesResign || s.hasStopped               // a graceful stop may announce itself first
+	if mayOwe {
+		s.owesResignIn = max(s.term, 1) // no line need have shown its term
 	}
 }

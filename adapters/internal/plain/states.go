@@ -316,7 +316,7 @@ func (d *decoder) rememberRole(a *spec.Action) {
 		d.settleElection()
 	case spec.Candidate:
 		s.inPreVote, s.owesResignIn, s.firstStood = false, 0, cmp.Or(s.firstStood, s.term)
-		s.ownVote = crashedVote{}
+		s.crashedVote = crashedVote{}
 		d.endRewrite("campaigns")
 		d.settleElection()
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
