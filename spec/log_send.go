@@ -131,7 +131,8 @@ func (m *Machine) claimAcknowledgedLog(s *server, msg *Message) {
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
-	mayBeOpen := s.logs.hasOne() || !acked.hasKnownTerm()                                       // otherwise a request has just brought those entries, and the test is slow
+	// With several logs and a known entry, a request has just brought that entry. That is the usual case, and the test is slow.
+	mayBeOpen := s.logs.hasOne() || !acked.hasKnownTerm()
 	if mayBeOpen && s.logs.is(func(l *Log) Truth { return m.hasPrefix(l, acked) }) == Unknown { // the request may still reveal a mismatch
 		m.checkAcceptsAfterPrev(s, msg)
 	}

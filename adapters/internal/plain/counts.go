@@ -21,8 +21,10 @@ func (d *decoder) testCommitter(c spec.State) {
 		readBack = 0
 	}
 	readsBack := c.CommitIndex <= max(readBack, min(s.loadedCommit, s.highestCommit))
-	countsAfterResign := s.resignedIn == c.CurrentTerm && s.role == spec.Follower && c.CommitIndex > max(d.shared().committed, d.c.sentCommit)
-	if d.isAction() && (hasRestarted && !readsBack || countsAfterResign && s.resignedIn != 0) {
+	hasResigned := s.resignedIn != 0 && s.resignedIn == c.CurrentTerm && s.role == spec.Follower
+	countsAfterRestart := hasRestarted && !readsBack
+	countsAfterResign := hasResigned && c.CommitIndex > max(d.shared().committed, d.c.sentCommit)
+	if d.isAction() && (countsAfterRestart || countsAfterResign) {
 		d.raise("late commit", fmt.Sprintf("%s advances its commit index in term %d, which it no longer leads", d.c.NameOf(s.id), s.led))
 	}
 }

@@ -24,12 +24,17 @@ func (d *decoder) testNewTerm() {
 			sender.quotedTerm = max(sender.quotedTerm, s.term)
 		}
 		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, whose lines have not reached that term", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
-	case showsSends && d.c.Counted && sender.hasJustEntered && sender.role == spec.Candidate && sender.term == s.term: // its next line may be that send
+	case showsSends && d.c.Counted && sender.hasJustTimedOutIn(s.term): // its next line may be that send
 		sender.quotedTerm = s.term
 		d.raise(unsentTerm(sender), fmt.Sprintf("%s takes term %d from %s, which has sent nothing since its Timeout", d.c.NameOf(s.id), s.term, d.c.NameOf(sender.id)))
 	case cmp.Or(s.vote, sender.id) != sender.id:
 		d.raise("kept vote", keptVote(d.c.NameOf(s.id), s.term, d.c.NameOf(s.vote)))
 	}
+}
+
+// hasJustTimedOutIn reports whether the last line of s has made it a candidate of a term.
+func (s *server) hasJustTimedOutIn(term uint64) bool {
+	return s.hasJustEntered && s.role == spec.Candidate && s.term == term
 }
 
 // settleQuotedTerm ends that doubt at a line of the sender that reaches the term, if its lines may be late. That line may precede its step.
